@@ -29,6 +29,7 @@ import warren.tunnel.relay.RelayOptions;
 /// @param relayMbit the most this node forwards for others, in 10⁶ bits a second; 0 to refuse
 ///     (`relay`)
 /// @param served ports, TCP and UDP, that containers reach at the node's own address (`serve`)
+/// @param services the settings for DNS and Docker
 public record AgentConfig(
         Path stateDirectory,
         Path runDirectory,
@@ -39,7 +40,8 @@ public record AgentConfig(
         List<IpPrefix> trusted,
         @Nullable TunnelKind tunnel,
         int relayMbit,
-        List<Integer> served) {
+        List<Integer> served,
+        ServiceSettings services) {
     /// The configuration file that the documentation names.
     public static final Path FILE = Path.of("/etc/warren/agent.conf");
 
@@ -50,6 +52,32 @@ public record AgentConfig(
     public AgentConfig {
         trusted = List.copyOf(trusted);
         served = List.copyOf(served);
+    }
+
+    /// With the default settings for DNS and Docker.
+    public AgentConfig(
+            Path stateDirectory,
+            Path runDirectory,
+            Path tunnelDirectory,
+            String interfaceName,
+            int tunnelPort,
+            int joinPort,
+            List<IpPrefix> trusted,
+            @Nullable TunnelKind tunnel,
+            int relayMbit,
+            List<Integer> served) {
+        this(
+                stateDirectory,
+                runDirectory,
+                tunnelDirectory,
+                interfaceName,
+                tunnelPort,
+                joinPort,
+                trusted,
+                tunnel,
+                relayMbit,
+                served,
+                ServiceSettings.DEFAULTS);
     }
 
     public static AgentConfig standard() {
@@ -133,10 +161,12 @@ public record AgentConfig(
                                         : null;
                     };
             case "serve" -> withServed(value);
+            case "dns-ipv6" -> withServices(services.withDnsIpv6(value));
+            case "docker-socket" -> withServices(services.withDockerSocket(value));
             default ->
                     throw new IllegalArgumentException(
-                            "valid settings are interface, port, join-port, trust, tunnel, relay"
-                                    + " and serve");
+                            "valid settings are interface, port, join-port, trust, tunnel, relay,"
+                                    + " serve, dns-ipv6 and docker-socket");
         };
     }
 
@@ -152,7 +182,23 @@ public record AgentConfig(
                 trusted,
                 tunnel,
                 relayMbit,
-                served);
+                served,
+                services);
+    }
+
+    private AgentConfig withServices(ServiceSettings changed) {
+        return new AgentConfig(
+                stateDirectory,
+                runDirectory,
+                tunnelDirectory,
+                interfaceName,
+                tunnelPort,
+                joinPort,
+                trusted,
+                tunnel,
+                relayMbit,
+                served,
+                changed);
     }
 
     public AgentConfig withInterface(String name) {
@@ -208,7 +254,8 @@ public record AgentConfig(
                 subnets,
                 kind,
                 mbit,
-                open);
+                open,
+                services);
     }
 
     public Path socket() {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.linux.namespace.NamespaceId;
@@ -18,8 +17,7 @@ import warren.net.IpAddress;
 /// pair on the host. Such a container lives as long as the pair: both end with its namespace.
 ///
 /// @param name what it was attached as; unique on the node
-/// @param title what people call it: the name, unless an engine told another
-/// @param aliases what else other containers may ask for
+/// @param names its DNS names; only `name` until an engine reports others
 /// @param netns where its namespace was found, or will be
 /// @param namespace which namespace that was: the path may lead to another one later; null where an
 ///     engine moves the interface
@@ -27,8 +25,7 @@ import warren.net.IpAddress;
 /// @param interfaceName what its end of the pair is called when it is made
 public record Container(
         String name,
-        String title,
-        List<String> aliases,
+        ContainerNames names,
         Path netns,
         @Nullable NamespaceId namespace,
         IpAddress address,
@@ -45,8 +42,13 @@ public record Container(
     /// an interface.
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_./:-]{0,254}";
 
-    public Container {
-        aliases = List.copyOf(aliases);
+    public String title() {
+        return names.title();
+    }
+
+    /// Whether Docker has attached it and has not yet said which container it is.
+    public boolean isUnnamed() {
+        return namespace == null && title().equals(name);
     }
 
     /// Whether a user may give this name. Engines use others, which no user can take from them.
@@ -63,11 +65,11 @@ public record Container(
     /// One whose interface waits on the host for its engine.
     static Container waiting(String name, Path netns, IpAddress address) {
         return new Container(
-                name, name, List.of(), netns, null, address, WAITING_PREFIX + hash(name));
+                name, ContainerNames.of(name), netns, null, address, WAITING_PREFIX + hash(name));
     }
 
-    Container called(String title, List<String> aliases) {
-        return new Container(name, title, aliases, netns, namespace, address, interfaceName);
+    Container withNames(ContainerNames next) {
+        return new Container(name, next, netns, namespace, address, interfaceName);
     }
 
     /// The host's end of the pair: made of the name's hash, because the kernel allows 15 bytes.

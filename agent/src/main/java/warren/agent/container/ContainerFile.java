@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -59,12 +62,10 @@ public final class ContainerFile {
             ObjectNode tree =
                     all.addObject()
                             .put("name", container.name())
-                            .put("title", container.title())
                             .put("netns", container.netns().toString())
                             .put("address", container.address().toString())
                             .put("interface", container.interfaceName());
-            ArrayNode aliases = tree.putArray("aliases");
-            container.aliases().forEach(aliases::add);
+            write(container.names(), tree);
             NamespaceId namespace = container.namespace();
             if (namespace != null) {
                 tree.put("device", namespace.device()).put("inode", namespace.inode());
@@ -73,12 +74,36 @@ public final class ContainerFile {
         directory.write(NAME, JsonMapper.shared().writeValueAsBytes(all));
     }
 
+    private static void write(ContainerNames names, ObjectNode tree) {
+        tree.put("title", names.title())
+                .put("network", names.network())
+                .put("healthy", names.healthy());
+        names.aliases().forEach(tree.putArray("aliases")::add);
+        names.links().forEach(tree.putObject("links")::put);
+        names.engineNames().forEach(tree.putArray("engineNames")::add);
+    }
+
+    private static ContainerNames names(JsonNode tree, String name) {
+        Map<String, String> links = new HashMap<>();
+        tree.path("links").forEachEntry((alias, target) -> links.put(alias, target.stringValue()));
+        return new ContainerNames(
+                tree.path("title").stringValue(name),
+                strings(tree.path("aliases")),
+                tree.path("network").stringValue(""),
+                tree.path("healthy").booleanValue(true),
+                links,
+                Set.copyOf(strings(tree.path("engineNames"))));
+    }
+
+    private static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::stringValue).toList();
+    }
+
     private static Container container(JsonNode tree) {
         String name = tree.required("name").stringValue();
         return new Container(
                 name,
-                tree.path("title").stringValue(name),
-                tree.path("aliases").valueStream().map(JsonNode::stringValue).toList(),
+                names(tree, name),
                 Path.of(tree.required("netns").stringValue()),
                 tree.has("inode")
                         ? new NamespaceId(

@@ -283,18 +283,14 @@ public final class Containers {
         return add(Container.waiting(name, netns, address), mtu);
     }
 
-    /// Notes what people call containers, by their names.
+    /// Replaces the DNS names of the containers with these keys.
     ///
-    /// @param aliases what else they are called
-    /// @return whether that was news
-    public boolean title(Map<String, String> titles, Map<String, List<String>> aliases)
-            throws IOException {
+    /// @return whether any changed
+    public boolean setNames(Map<String, ContainerNames> names) throws IOException {
         List<Container> before = List.copyOf(attached.values());
         attached.replaceAll(
                 (name, container) ->
-                        container.called(
-                                titles.getOrDefault(name, container.title()),
-                                aliases.getOrDefault(name, container.aliases())));
+                        container.withNames(names.getOrDefault(name, container.names())));
         boolean changed = !before.equals(List.copyOf(attached.values()));
         if (changed) {
             file.save(attached.values());
@@ -333,10 +329,13 @@ public final class Containers {
 
     /// Attaches a container with its reserved address. If that fails, the address is freed. Refuses
     /// if the name was given to another namespace since the reservation.
-    ///
-    /// @param title what people call it
     public Container attach(
-            String name, String title, Path netns, String ifname, IpAddress address, int mtu)
+            String name,
+            ContainerNames names,
+            Path netns,
+            String ifname,
+            IpAddress address,
+            int mtu)
             throws IOException {
         NamespaceId namespace = identifyReserved(name, netns);
         Container present = attached.get(name);
@@ -345,7 +344,7 @@ public final class Containers {
             requireSame(present, ifname);
             return present;
         }
-        return add(new Container(name, title, List.of(), netns, namespace, address, ifname), mtu);
+        return add(new Container(name, names, netns, namespace, address, ifname), mtu);
     }
 
     private Container add(Container container, int mtu) throws IOException {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import warren.agent.container.ContainerNames;
 import warren.agent.reconcile.Attachments;
 import warren.control.RefusedException;
 
@@ -88,7 +89,14 @@ final class DockerWatch {
         Map<String, String> names = names(listed.body());
         Set<String> held = held(attachments);
         learnAliases(listed.body(), held);
-        attachments.title(names, Map.copyOf(aliases));
+        Map<String, ContainerNames> all = new HashMap<>();
+        names.forEach(
+                (key, title) ->
+                        all.put(
+                                key,
+                                ContainerNames.of(
+                                        title, aliases.getOrDefault(key, List.of()), "")));
+        attachments.setNames(all);
         free(links.due(held, names.keySet(), nowNanos));
         Set<String> linked = attachments.linked();
         held.removeIf(key -> linked.contains(key) && !inherited.contains(key));

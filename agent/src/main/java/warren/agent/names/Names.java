@@ -85,7 +85,7 @@ public final class Names implements AutoCloseable {
     private List<NamedAddress> named(Collection<Container> containers, @Nullable IpAddress self) {
         List<NamedAddress> named = new ArrayList<>();
         for (Container container : containers) {
-            Stream.concat(Stream.of(container.title()), container.aliases().stream())
+            Stream.concat(Stream.of(container.title()), container.names().aliases().stream())
                     .map(NamedAddress::ofTitle)
                     .filter(NamedAddress::isName)
                     .distinct()

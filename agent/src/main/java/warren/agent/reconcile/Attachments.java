@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.AddressUse;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
+import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
 import warren.agent.host.Host;
 import warren.agent.kernel.NodeNetwork;
@@ -64,7 +65,7 @@ public final class Attachments {
                         () ->
                                 containers.attach(
                                         name,
-                                        name,
+                                        ContainerNames.of(name),
                                         netns,
                                         ifname,
                                         address,
@@ -87,10 +88,8 @@ public final class Attachments {
 
     /// Makes a container's link, with the address reserved for it. Both are taken back where that
     /// fails, and once its namespace is gone.
-    ///
-    /// @param title what people call the container
     public ContainerLink plugIn(
-            String name, String title, Path netns, String ifname, IpAddress address)
+            String name, ContainerNames names, Path netns, String ifname, IpAddress address)
             throws IOException {
         return reconciler.ask(
                 () -> {
@@ -99,7 +98,7 @@ public final class Attachments {
                                     () ->
                                             containers.attach(
                                                     name,
-                                                    title,
+                                                    names,
                                                     netns,
                                                     ifname,
                                                     address,
@@ -191,12 +190,9 @@ public final class Attachments {
         return plugIn(() -> containers.handOver(key, netns, reconciler.ways().mtu()));
     }
 
-    /// Notes what people call containers, by their keys.
-    ///
-    /// @param aliases what else they are called
-    public void title(Map<String, String> titles, Map<String, List<String>> aliases)
-            throws IOException {
-        if (reconciler.ask(() -> containers.title(titles, aliases))) {
+    /// Replaces the DNS names of the containers with these keys.
+    public void setNames(Map<String, ContainerNames> names) throws IOException {
+        if (reconciler.ask(() -> containers.setNames(names))) {
             reconciler.wake(); // who asks for the names should find them
         }
     }

@@ -82,7 +82,7 @@ class AgentConfigTest {
                         + " interface = a/b, line 4: interface = far-too-long-a-name, line 5:"
                         + " tunnel = vxlan, line 6: trust = 10.0.0.0/8 (10.0.0.0/8 is wider"
                         + " than a /16), line 7: colour = red (valid settings are interface,"
-                        + " port, join-port, trust, tunnel, relay and serve), line 8: nonsense",
+                        + " port, join-port, trust, tunnel, relay, serve, dns-ipv6 and docker-socket), line 8: nonsense",
                 e.getMessage());
     }
 }

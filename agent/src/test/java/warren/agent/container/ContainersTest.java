@@ -111,7 +111,9 @@ class ContainersTest {
         plug.namespaces.remove(BLUE);
         assertThrows(
                 RefusedException.class,
-                () -> containers.attach("blue", "blue", BLUE, "eth0", wanted, 1420));
+                () ->
+                        containers.attach(
+                                "blue", ContainerNames.of("blue"), BLUE, "eth0", wanted, 1420));
         assertEquals(wanted, attach("red", RED, wanted).address());
     }
 
@@ -120,10 +122,19 @@ class ContainersTest {
         AddressPlan.Allocation.Given given =
                 assertInstanceOf(AddressPlan.Allocation.Given.class, reserve("blue", BLUE, null));
         assertEquals(given, reserve("blue", RED, null));
-        Container blue = containers.attach("blue", "blue", BLUE, "eth0", given.address(), 1420);
+        Container blue =
+                containers.attach(
+                        "blue", ContainerNames.of("blue"), BLUE, "eth0", given.address(), 1420);
         assertThrows(
                 RefusedException.class,
-                () -> containers.attach("blue", "blue", RED, "eth0", given.address(), 1420));
+                () ->
+                        containers.attach(
+                                "blue",
+                                ContainerNames.of("blue"),
+                                RED,
+                                "eth0",
+                                given.address(),
+                                1420));
         assertEquals(List.of(blue), List.copyOf(containers.all()));
     }
 
@@ -278,6 +289,7 @@ class ContainersTest {
     private Container attach(String name, Path netns, IpAddress wanted) throws IOException {
         AddressPlan.Allocation.Given given =
                 assertInstanceOf(AddressPlan.Allocation.Given.class, reserve(name, netns, wanted));
-        return containers.attach(name, name, netns, "eth0", given.address(), 1420);
+        return containers.attach(
+                name, ContainerNames.of(name), netns, "eth0", given.address(), 1420);
     }
 }

@@ -33,8 +33,7 @@ class VethPlugTest {
     private static Container container(NetworkNamespace at, NamespaceId attached) {
         return new Container(
                 "wvp",
-                "wvp",
-                List.of(),
+                ContainerNames.of("wvp"),
                 at.path(),
                 attached,
                 IpAddress.parse("10.100.0.2"),
@@ -141,8 +140,7 @@ class VethPlugTest {
         var separate =
                 new Container(
                         "two",
-                        "two",
-                        List.of(),
+                        ContainerNames.of("two"),
                         inside.path(),
                         inside.id(),
                         IpAddress.parse("10.100.200.2"),

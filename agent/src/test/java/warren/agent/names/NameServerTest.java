@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
 import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
@@ -191,8 +192,7 @@ final class NameServerTest {
     private static Container container(String name, String netns, String address) {
         return new Container(
                 name,
-                name,
-                List.of(),
+                ContainerNames.of(name),
                 Path.of(netns),
                 null,
                 IpAddress.parse(address),

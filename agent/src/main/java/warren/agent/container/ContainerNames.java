@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.container;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What DNS needs to know about one attachment of a container, as its engine reports it.
+///
+/// @param title the container's name
+/// @param aliases its other names on this network: aliases, host name and short ID
+/// @param network the engine's name for the network, as in `db.warren`; empty if there is none
+/// @param healthy false while its health check is failing
+/// @param links names that only this container sees (`--link`), each with the name it stands for
+/// @param engineNames names that this container must look up in its engine, because they belong to
+///     other containers on its non-Warren networks
+public record ContainerNames(
+        String title,
+        List<String> aliases,
+        String network,
+        boolean healthy,
+        Map<String, String> links,
+        Set<String> engineNames) {
+    public ContainerNames {
+        aliases = List.copyOf(aliases);
+        links = Map.copyOf(links);
+        engineNames = Set.copyOf(engineNames);
+    }
+
+    public static ContainerNames of(String title) {
+        return of(title, List.of(), "");
+    }
+
+    public static ContainerNames of(String title, List<String> aliases, String network) {
+        return new ContainerNames(title, aliases, network, true, Map.of(), Set.of());
+    }
+}
