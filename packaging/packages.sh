@@ -22,6 +22,7 @@ package_of() {
         ping) echo iputils-ping ;;
         wg | wg-quick) echo wireguard-tools ;;
         nft) echo nftables ;;
+        dig) echo bind9-dnsutils ;;
         ps | sysctl) echo procps ;;
         depmod) echo kmod ;;
         xz) echo xz-utils ;;
@@ -44,6 +45,7 @@ local_names() {
             dnf:iputils-ping) echo iputils ;;
             dnf:iptables) echo iptables-nft ;;
             dnf:procps) echo procps-ng ;;
+            dnf:bind9-dnsutils) echo bind-utils ;;
             dnf:xz-utils) echo xz ;;
             dnf:mount) echo util-linux ;;
             dnf:shellcheck) echo ShellCheck ;;

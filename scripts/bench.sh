@@ -37,7 +37,7 @@ bench() {
         need_commands ip iperf3 mount nsenter ping unshare wg
         want_ipsec_mb
     fi
-    [[ " $* " != *" --docker "* ]] || need_docker
+    [[ " $* " != *" --docker "* ]] || need_commands iptables tar
     [[ $what != reconcile ]] || need_commands ip unshare wg
     maven package -DskipTests || exit 1
     shift

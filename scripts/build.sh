@@ -17,13 +17,14 @@ ready() {
 ready_for_tests() {
     ready
     ((EUID == 0)) || return 0
-    need_commands ip nsenter unshare mount tcpdump ping iperf3 wg nft ps iptables podman curl
+    need_commands busybox dig ip nsenter unshare mount tcpdump ping iperf3 wg nft ps iptables podman curl
     has wireguard-go || want_package wireguard-go
     need_docker
     need_cni_plugins
     want_ipsec_mb
     # Tests call debian-root concurrently, and concurrent installations would collide.
     ! apt_offers mmdebstrap || need_commands mmdebstrap
+    "$root/systemtest/docker-programs" newest >/dev/null || exit 1
     if ! has wireguard-go; then # not every distribution packages it
         local packages
         packages=$("$root/systemtest/debian-root" bookworm wireguard-go) || exit 1

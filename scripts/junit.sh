@@ -32,7 +32,7 @@ run_classes() {
     reports=$(mktemp -d "$results/run.XXXX")
     say "running $* with $variant"
     (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -cp "$(class_path "$module")" -Dwarren.seed="${WARREN_SEED:?}" \
-        -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" --fail-if-no-tests --details testfeed \
+        -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" --fail-if-no-tests --details testfeed \
         "${@/#/--select-class=warren.$module.}" --reports-dir "$reports")
     record_console_run $? "$variant" "$reports"
 }

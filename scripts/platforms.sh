@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Runs tests with the kernel or the nft of a Debian suite. Sourced by ./dev.
+# Runs tests with the kernel, nft or Docker of a Debian suite. Sourced by ./dev.
 
 root=${root:?}
 
@@ -28,6 +28,13 @@ nft_tests() {
     nft=$(nft_directory "$1") || return
     PATH=$nft:$PATH WARREN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly' \
         run_classes "nft of $1" systemtest GuardedOverlayTest VxlanTest
+}
+
+# docker_tests VERSION: the system tests that use Docker, with a version that systemtest/docker-programs offers.
+docker_tests() {
+    local classes
+    mapfile -t classes < <(cd "$root/systemtest/src/test/java/warren/systemtest" && grep -lE 'new Docker(Cluster)?[(]' -- *Test.java)
+    docker_version=$1 run_classes "Docker $1" systemtest "${classes[@]%.java}"
 }
 
 # kernel_tests SUITE [JUNIT_OPTION...]: the tests tagged `kernel`, in a guest with the suite's kernel and nft.

@@ -103,6 +103,7 @@ test_matrix() {
         only_with_all step "nft of $suite" nft_tests "$suite"
         [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite"
     done
+    only_with_all step "Docker 20.10" docker_tests 20.10
     only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"
 }
 

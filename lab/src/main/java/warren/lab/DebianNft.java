@@ -13,8 +13,7 @@ public enum DebianNft {
     /// and outside test namespaces: it may need the network.
     public String program() {
         String suite = name().toLowerCase(Locale.ROOT);
-        return Command.run("../systemtest/debian-root", suite, "nftables").orFail().out().strip()
-                + "/wrap/nft";
+        return Fixtures.path("debian-root", suite, "nftables") + "/wrap/nft";
     }
 
     /// Makes it the `nft` of a machine.

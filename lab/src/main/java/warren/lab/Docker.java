@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A machine's own Docker daemon. Its files disappear with the machine. Its control groups belong
 /// to the host, and [#close] removes them.
+///
+/// It is the newest Docker that Debian has, or 20.10 with `-Dwarren.docker=20.10`. `docker` and
+/// `docker compose` are on the machine's `PATH`.
 public final class Docker implements AutoCloseable {
     private final Machine machine;
     private final String group;
@@ -19,6 +22,12 @@ public final class Docker implements AutoCloseable {
         this.group = ControlGroups.name("docker", machine);
         // dockerd writes here regardless of its options.
         machine.sh("mkdir -p /etc/docker; mount -t tmpfs docker /etc/docker");
+        String programs =
+                Fixtures.path("docker-programs", System.getProperty("warren.docker", "newest"));
+        machine.prependToPath(programs);
+        machine.export("DOCKER_CONFIG", "/etc/docker/client");
+        machine.sh("mkdir -p $DOCKER_CONFIG/cli-plugins");
+        machine.sh("ln -s '%s/docker-compose' $DOCKER_CONFIG/cli-plugins".formatted(programs));
     }
 
     /// Starts it and awaits its answer.

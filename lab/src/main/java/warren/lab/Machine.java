@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A machine made of namespaces, with its own processes, mounts and network, and its own `/run`,
 /// `/etc` and `/var/lib`. `/etc` and `/var/lib` start with links to the host's files, which are
@@ -40,6 +42,7 @@ public final class Machine implements AutoCloseable {
     private final String name;
     private final Process holder;
     private final long pid;
+    private final Map<String, String> environment = new ConcurrentHashMap<>();
 
     public Machine(String name) {
         this.name = name;
@@ -93,10 +96,23 @@ public final class Machine implements AutoCloseable {
         sh("umask 077; cat >'" + absolute + "'", text);
     }
 
+    /// Sets an environment variable for programs started from now on.
+    public void export(String variable, String value) {
+        environment.put(variable, value);
+    }
+
+    public void prependToPath(String directory) {
+        export("PATH", directory + ":" + environment.getOrDefault("PATH", System.getenv("PATH")));
+    }
+
     /// The command line with which this JVM runs `command` on the machine.
     public List<String> on(String... command) {
         List<String> line = new ArrayList<>(List.of("nsenter", "-t", Long.toString(pid)));
         line.addAll(List.of("-m", "-n", "-p", "-r", "-w", "--"));
+        if (!environment.isEmpty()) {
+            line.add("env");
+            environment.forEach((variable, value) -> line.add(variable + "=" + value));
+        }
         line.addAll(List.of(command));
         return line;
     }

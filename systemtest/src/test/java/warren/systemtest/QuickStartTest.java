@@ -58,6 +58,7 @@ final class QuickStartTest {
 
     private static void prepare(WarrenNode node, Docker docker) {
         node.machine().sh("rm -f /etc/resolv.conf; echo nameserver 10.9.0.9 >/etc/resolv.conf");
+        node.machine().prependToPath(Path.of(Dist.launcher()).getParent().toString());
         node.startAgent();
         docker.start();
         node.machine().sh(IMAGES);
@@ -70,7 +71,6 @@ final class QuickStartTest {
     }
 
     private static String run(WarrenNode node, String script, String input) {
-        String path = "PATH=" + Path.of(Dist.launcher()).getParent() + ":" + System.getenv("PATH");
-        return node.machine().runWithInput(input, "env", path, "sh", "-ec", script).orFail().out();
+        return node.machine().runWithInput(input, "sh", "-ec", script).orFail().out();
     }
 }

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.lab;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs the scripts in `systemtest/` that download or build something once and print its path.
+///
+/// The checkout is the parent of the working directory, or the system property `warren.checkout`.
+public final class Fixtures {
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
+
+    private Fixtures() {}
+
+    /// Call it outside test namespaces: it may need the network.
+    public static String path(String script, String... arguments) {
+        List<String> line = new ArrayList<>(List.of(arguments));
+        line.addFirst(System.getProperty("warren.checkout", "..") + "/systemtest/" + script);
+        return Command.run(line, "", TIMEOUT).orFail().out().strip();
+    }
+}
