@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The agent's API: its records, their JSON, and a client over a Unix socket.
+@SuppressWarnings("module") // warren.agent is compiled later
 module warren.control {
     requires transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
     requires transitive tools.jackson.databind;
 
     exports warren.control;
+    exports warren.control.http to
+            warren.agent;
 }

@@ -26,10 +26,10 @@ public final class ControlClient {
     /// A join tries every endpoint of the token in turn, at most 10 s each.
     private static final Duration SLOW = Duration.ofMinutes(2);
 
-    private final UnixHttp http;
+    private final AgentClient http;
 
     public ControlClient(Path socket) {
-        this.http = new UnixHttp(socket);
+        this.http = new AgentClient(socket);
     }
 
     public static ControlClient local() {

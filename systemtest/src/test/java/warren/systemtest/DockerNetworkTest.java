@@ -360,7 +360,7 @@ final class DockerNetworkTest {
         onA.run("web", List.of("--network=green"), SLEEP);
         Command.Result refused = a.warren("docker", "disable");
         assertTrue(
-                refused.err().contains("Docker keeps a network: green has web"),
+                refused.err().contains("cannot remove a Docker network: green has web"),
                 refused.toString());
         onA.docker("network", "inspect", "warren", "green").orFail();
         removeWhatRunsOnA();

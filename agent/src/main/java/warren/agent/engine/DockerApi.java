@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// Docker's own API. Thread-safe. A call blocks as long as Docker takes: it may be starting.
+/// Docker's own API. Thread-safe. Calls block, up to a timeout.
 interface DockerApi {
     /// @param status of HTTP
     /// @param body missing where there is none
@@ -20,8 +22,18 @@ interface DockerApi {
         }
     }
 
-    /// False where nobody has started Docker. With systemd, a question would.
-    boolean isRunning();
+    /// An open event stream. Closing it from any thread makes [#next] throw.
+    interface Events extends Closeable {
+        /// Blocks until the next event, and throws when the stream ends.
+        DockerEvent next() throws IOException;
+    }
+
+    /// Identifies the running Docker daemons without connecting, which under socket activation
+    /// would
+    /// start one. A daemon has a new identifier after each start.
+    Set<String> daemons() throws IOException;
+
+    Events events() throws IOException;
 
     /// @param body JSON, or empty
     /// @return with those parts of Docker's answer that [DockerFields] names
@@ -31,7 +43,7 @@ interface DockerApi {
     default List<JsonNode> networks(String driver) throws IOException {
         Answer all = ask("GET", "/networks", "");
         if (!all.isDone()) {
-            throw new IOException("Docker does not tell its networks: " + all.message());
+            throw new IOException("cannot list Docker's networks: " + all.message());
         }
         return all.body()
                 .valueStream()

@@ -11,19 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.host.Host;
 import warren.agent.loop.Loop;
-import warren.agent.names.Names;
 import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
-import warren.control.Problem;
-import warren.control.RefusedException;
 
 /// This machine's Docker, once a user has enabled it: makes our network there, and serves the
 /// driver. Public methods are called from any thread.
@@ -33,20 +32,16 @@ public final class DockerEngine implements AutoCloseable {
     /// Of the driver, which Docker knows by its socket, and of the network.
     static final String NAME = "warren";
 
-    /// Where Docker answers. With systemd, a question starts a Docker that somebody has stopped.
-    private static final Path API = Path.of("/run/docker.sock");
-
     private static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
-    private static final String NETWORK = "/networks/" + NAME;
 
     private final Host host;
     private final Path socket;
     private final NodeFiles files;
     private final ClusterDescriptor cluster;
     private final Attachments attachments;
-    private final Names names;
+    private final DockerNetworks networks;
     private final DockerPlugin plugin;
-    private final DockerApi docker = new DockerSocket(API);
+    private final DockerApi docker;
 
     /// Held while the driver is enabled, disabled or stopped.
     private final ReentrantLock lock = new ReentrantLock();
@@ -61,19 +56,21 @@ public final class DockerEngine implements AutoCloseable {
     private volatile @Nullable Watching watching;
 
     /// @param socket where to answer Docker, in a private directory
+    /// @param apiSocket the `docker-socket` setting
     public DockerEngine(
             Host host,
             Path socket,
             NodeFiles files,
             ClusterDescriptor cluster,
             Attachments attachments,
-            Names names) {
+            @Nullable Path apiSocket) {
         this.host = host;
         this.socket = socket;
         this.files = files;
         this.cluster = cluster;
         this.attachments = attachments;
-        this.names = names;
+        this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
+        this.networks = new DockerNetworks(docker, cluster);
         this.plugin = new DockerPlugin(attachments, cluster);
     }
 
@@ -84,46 +81,78 @@ public final class DockerEngine implements AutoCloseable {
         }
     }
 
-    /// Makes the network in Docker. One that is there already is the same.
+    /// Creates the networks in Docker. Idempotent.
     public DockerNetwork enable() throws IOException {
-        locked(
+        withDriver(
                 () -> {
-                    DockerApi.Answer present = network();
-                    serve();
-                    if (present.isDone() && !subnet(present).equals(cluster.network().toString())) {
-                        remove(NAME); // it was made in another cluster
-                        present = network();
-                    }
-                    if (!present.isDone()) {
-                        create();
-                    }
+                    networks.reconcile();
                     files.enableDocker(true);
                 });
+        tell(DockerWatch::dockerIsActive);
         return description();
     }
 
-    /// Takes the network out of Docker, and the separate ones that users have made.
+    /// Removes all of Warren's networks from Docker.
     public DockerNetwork disable() throws IOException {
-        locked(
+        withDriver(
                 () -> {
-                    List<String> ours =
-                            docker.networks(NAME).stream()
-                                    .map(network -> network.path("Id").stringValue(""))
-                                    .toList();
-                    for (String network : ours) {
-                        requireUnused(network);
-                    }
-                    for (String network : ours) {
-                        serve(); // Docker tells the driver of it
-                        remove(network);
-                    }
+                    networks.removeAll();
                     files.enableDocker(false);
-                    stop();
                     for (String key : DockerWatch.held(attachments)) {
                         attachments.release(key);
                     }
                 });
         return description();
+    }
+
+    /// Reconciles the networks soon, if Docker is enabled and running. Does not block.
+    public void wake() {
+        tell(DockerWatch::networksChanged);
+    }
+
+    private void tell(Consumer<DockerWatch> message) {
+        Watching now = watching;
+        if (now != null) {
+            message.accept(now.watch);
+        }
+    }
+
+    private void wakeLoop() {
+        Watching now = watching;
+        if (now != null) {
+            now.loop.offer(() -> now.loop.dueBy(host.nanoTime()));
+        }
+    }
+
+    /// Does not wait for the lock, whose holder may be waiting for the loop to stop.
+    private boolean reconcileNetworks() throws IOException {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            if (server != null && files.isDockerEnabled()) {
+                networks.reconcile();
+            }
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Serves the driver during `work`, and afterwards only if Docker is enabled.
+    private void withDriver(Loop.Task work) throws IOException {
+        List<JsonNode> _ = docker.networks(NAME); // install nothing if Docker is unreachable
+        locked(
+                () -> {
+                    try {
+                        serve();
+                        work.run();
+                    } finally {
+                        if (!files.isDockerEnabled()) {
+                            stop();
+                        }
+                    }
+                });
     }
 
     /// Before the node leaves its cluster.
@@ -139,7 +168,7 @@ public final class DockerEngine implements AutoCloseable {
             if (!force) {
                 throw e;
             }
-            LOG.log(Level.WARNING, "network stays in Docker reason={0}", e.getMessage());
+            LOG.log(Level.WARNING, "Docker networks not removed reason={0}", e.getMessage());
             close();
         }
     }
@@ -162,74 +191,19 @@ public final class DockerEngine implements AutoCloseable {
         return new DockerNetwork(NAME, cluster.network().toString());
     }
 
-    /// What Docker says of the network; not done where there is none.
-    private DockerApi.Answer network() throws IOException {
-        DockerApi.Answer answer = docker.ask("GET", NETWORK, "");
-        if (!answer.isDone() && answer.status() != 404) {
-            throw new IOException("Docker does not tell its networks: " + answer.message());
-        }
-        if (answer.isDone() && !answer.body().path("Driver").stringValue("").equals(NAME)) {
-            throw new RefusedException(
-                    new Problem(
-                            "Docker has another network " + NAME,
-                            "remove it with: docker network rm " + NAME));
-        }
-        return answer;
-    }
-
-    private static String subnet(DockerApi.Answer network) {
-        return network.body().at("/IPAM/Config/0/Subnet").stringValue("");
-    }
-
-    /// With a subnet, because Docker takes `--ip` only then.
-    private void create() throws IOException {
-        String request =
-                """
-                {"Name":"%1$s","Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
-                        .formatted(NAME, cluster.network());
-        DockerApi.Answer made = docker.ask("POST", "/networks/create", request);
-        if (!made.isDone()) {
-            if (!files.isDockerEnabled()) {
-                stop();
-            }
-            throw new IOException("Docker does not make the network: " + made.message());
-        }
-    }
-
-    private void requireUnused(String network) throws IOException {
-        JsonNode all = docker.ask("GET", "/networks/" + network, "").body();
-        List<String> users =
-                all.path("Containers")
-                        .valueStream()
-                        .map(container -> container.path("Name").stringValue("?"))
-                        .toList();
-        if (!users.isEmpty()) {
-            throw kept(all.path("Name").stringValue("") + " has " + String.join(", ", users));
-        }
-    }
-
-    private static RefusedException kept(String why) {
-        return new RefusedException(
-                new Problem(
-                        "Docker keeps a network: " + why,
-                        "stop the containers on it, or disconnect them"));
-    }
-
-    private void remove(String network) throws IOException {
-        DockerApi.Answer removed = docker.ask("DELETE", "/networks/" + network, "");
-        if (!removed.isDone()) {
-            throw kept(removed.message());
-        }
-    }
-
     private void serve() throws IOException {
         if (server == null) {
-            DockerWatch watch = new DockerWatch(docker, attachments);
+            DockerWatch watch =
+                    new DockerWatch(
+                            docker,
+                            attachments,
+                            Executors.newVirtualThreadPerTaskExecutor(),
+                            this::wakeLoop,
+                            this::reconcileNetworks);
             server = JsonServer.start(socket, routing -> routing.any(this::answer));
-            Loop loop = host.loop("docker", watch::look);
-            loop.start();
-            names.ask(new GatewayBridge(docker));
+            Loop loop = host.loop("docker", watch);
             watching = new Watching(watch, loop);
+            loop.start();
         }
         Files.createDirectories(PLUGIN.getParent());
         Files.deleteIfExists(PLUGIN);
@@ -245,6 +219,7 @@ public final class DockerEngine implements AutoCloseable {
         Files.deleteIfExists(PLUGIN);
         serving.close();
         server = null;
+        now.watch.close();
         try {
             now.loop.stop(Duration.ofSeconds(1));
         } catch (InterruptedException _) {
@@ -264,9 +239,8 @@ public final class DockerEngine implements AutoCloseable {
     /// @param method such as `NetworkDriver.Join`
     public String answer(String method, byte[] request) {
         String answer = plugin.answer(method, request);
-        Watching now = watching;
-        if (method.equals("NetworkDriver.Join") && now != null) {
-            now.loop.offer(() -> now.loop.dueBy(now.watch.joined(host.nanoTime())));
+        if (method.equals("NetworkDriver.Join")) {
+            tell(DockerWatch::dockerIsActive);
         }
         return answer;
     }

@@ -134,7 +134,7 @@ final class NodeParts {
                         files,
                         node.cluster(),
                         attachments,
-                        names);
+                        config.services().dockerSocket());
         this.cni = new CniEngine(files, node.cluster(), attachments);
         this.clock = new ClockWatch(host, files, gossip, this::useTunnelKey);
         Rejoiner back = new Rejoiner(host, node, gossip, this::welcome);

@@ -9,8 +9,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,36 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.node.PluginTest;
 
 /// What is made of Docker's list of containers. The machine is in memory.
-class DockerWatchTest extends PluginTest {
-    private static final String LIST = "/containers/json?all=true";
-
-    /// Docker, as far as the watch asks it.
-    private static final class FakeDocker implements DockerApi {
-        final Map<String, String> answers = new HashMap<>();
-        final List<String> started = new ArrayList<>();
-
-        @Override
-        public boolean isRunning() {
-            return !answers.isEmpty();
-        }
-
-        @Override
-        public Answer ask(String method, String path, String body) throws IOException {
-            if (method.equals("POST")) {
-                started.add(path);
-            }
-            String answer = answers.getOrDefault(path, "{}");
-            if (answer.isEmpty()) {
-                throw new IOException("Docker gave no answer; see its log");
-            }
-            return new Answer(200, JsonMapper.shared().readTree(answer));
-        }
-
-        void containers(String... all) {
-            answers.put(LIST, "[" + String.join(",", all) + "]");
-        }
-    }
-
+class DockerRecoveryTest extends PluginTest {
     private final FakeDocker docker = new FakeDocker();
 
     private static String container(String id, String state, String endpoint) {
@@ -73,27 +42,25 @@ class DockerWatchTest extends PluginTest {
             attachments().reserve(DockerPlugin.key(each), null);
         }
         attachments().handOver(DockerPlugin.key("linked"), Path.of("/run/docker/netns/x"));
-        DockerWatch watch = new DockerWatch(docker, attachments());
+        DockerRecovery recovery = new DockerRecovery(docker, attachments(), Runnable::run);
         attachments().reserve(DockerPlugin.key("starting"), null);
-        watch.look(0);
-        assertEquals(4, held().size(), "without a list nothing is known");
         docker.containers(container("a", "running", "runs"));
-        watch.look(seconds(1));
+        recovery.run(docker.list(), seconds(1));
         assertEquals(Set.of("(docker) linked", "(docker) runs", "(docker) starting"), held());
-        watch.look(seconds(62));
+        recovery.run(docker.list(), seconds(62));
         assertEquals(Set.of("(docker) runs"), held());
     }
 
     /// Docker publishes its ports first, which may take minutes.
     @Test
     void aContainerThatStartsKeepsItsLinkUntilDockerListsIt() throws IOException {
-        DockerWatch watch = new DockerWatch(docker, attachments());
+        DockerRecovery recovery = new DockerRecovery(docker, attachments(), Runnable::run);
         docker.containers();
-        watch.look(0);
+        recovery.run(docker.list(), 0);
         attachments().reserve(DockerPlugin.key("slow"), null);
         attachments().handOver(DockerPlugin.key("slow"), Path.of("/run/docker/netns/x"));
         for (int i = 1; i < 10; i++) {
-            watch.look(seconds(100 * i));
+            recovery.run(docker.list(), seconds(100 * i));
         }
         assertEquals(Set.of("(docker) slow"), held());
     }
@@ -108,7 +75,7 @@ class DockerWatchTest extends PluginTest {
                 """
                 {"State":{"Error":"plugin \\"warren\\" not found"},
                  "HostConfig":{"RestartPolicy":{"Name":"always"}},
-                 "NetworkSettings":{"Networks":{"warren":{}}}}""";
+                 "NetworkSettings":{"Networks":{"warren":{"EndpointID":""}}}}""";
         docker.answers.put("/containers/a/json", "");
         docker.answers.put("/containers/b/json", given);
         docker.answers.put("/containers/c/json", given);
@@ -116,40 +83,10 @@ class DockerWatchTest extends PluginTest {
                 container("a", "exited", ""),
                 container("b", "exited", ""),
                 container("c", "running", "runs"));
-        DockerWatch watch = new DockerWatch(docker, attachments());
-        watch.look(0);
-        watch.look(seconds(30));
+        DockerRecovery recovery = new DockerRecovery(docker, attachments(), Runnable::run);
+        recovery.run(docker.list(), 0);
+        recovery.run(docker.list(), seconds(30));
         assertEquals(List.of("/containers/b/start"), docker.started);
-    }
-
-    @Test
-    void containersAreKnownByTheirEndpoints() {
-        String list =
-                """
-                [{"Names":["/web"],"NetworkSettings":{"Networks":{
-                    "bridge":{"EndpointID":"aaaaaaaaaaaaaaaa"},
-                    "warren":{"EndpointID":"43e2ad92bc72bdac266e006b7d077c10"}}}},
-                 {"Names":["/stopped"],"NetworkSettings":{"Networks":{"warren":{"EndpointID":""}}}},
-                 {"Id":"odd"}]""";
-        Map<String, String> names = DockerWatch.names(JsonMapper.shared().readTree(list));
-        assertEquals("web", names.get("(docker) 43e2ad92bc72"));
-    }
-
-    @Test
-    void aliasesAreWhatTheContainerWasStartedWithAndNotWhatItsImageSays() {
-        String container =
-                """
-                {"Id":"5a1e3b4c5d6e7f80","Config":{"Labels":{"com.docker.compose.service":"db"}},
-                 "NetworkSettings":{"Networks":{
-                    "warren":{"EndpointID":"43e2ad92bc72bdac","Aliases":["cache","5a1e3b4c5d6e"]},
-                    "other":{"EndpointID":"aaaaaaaaaaaaaaaa","Aliases":null}}}}""";
-        assertEquals(
-                Map.of(
-                        "(docker) 43e2ad92bc72",
-                        List.of("cache"),
-                        "(docker) aaaaaaaaaaaa",
-                        List.of()),
-                DockerWatch.aliases(JsonMapper.shared().readTree(container)));
     }
 
     @Test
@@ -193,7 +130,7 @@ class DockerWatchTest extends PluginTest {
     }
 
     private static boolean isGivenUp(String policy, String error, String network) {
-        return DockerWatch.isGivenUp(
+        return DockerRecovery.isGivenUp(
                 JsonMapper.shared()
                         .valueToTree(
                                 Map.of(

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.engine;
+
+import java.io.IOException;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import warren.cluster.node.ClusterDescriptor;
+import warren.control.Problem;
+import warren.control.RefusedException;
+
+/// Creates and removes Warren's networks in Docker. Called under [DockerEngine]'s lock, while the
+/// driver is being served.
+final class DockerNetworks {
+    private static final String NAME = DockerEngine.NAME;
+    private static final String NETWORK = "/networks/" + NAME;
+
+    private final DockerApi docker;
+    private final ClusterDescriptor cluster;
+
+    DockerNetworks(DockerApi docker, ClusterDescriptor cluster) {
+        this.docker = docker;
+        this.cluster = cluster;
+    }
+
+    /// Creates missing networks. Called by `warren docker enable`, and on the Docker loop after
+    /// each
+    /// connect, resync, network removal and [DockerEngine#wake].
+    void reconcile() throws IOException {
+        DockerApi.Answer present = network();
+        if (present.isDone() && !subnet(present).equals(cluster.network().toString())) {
+            remove(NAME); // left over from another cluster
+            present = network();
+        }
+        if (!present.isDone()) {
+            create();
+        }
+    }
+
+    /// Removes all of Warren's networks, or none if one is in use.
+    void removeAll() throws IOException {
+        List<String> ours =
+                docker.networks(NAME).stream()
+                        .map(network -> network.path("Id").stringValue(""))
+                        .toList();
+        for (String network : ours) {
+            requireUnused(network);
+        }
+        for (String network : ours) {
+            remove(network);
+        }
+    }
+
+    /// What Docker says of the network; not done where there is none.
+    private DockerApi.Answer network() throws IOException {
+        DockerApi.Answer answer = docker.ask("GET", NETWORK, "");
+        if (!answer.isDone() && answer.status() != 404) {
+            throw new IOException("cannot inspect the Docker network: " + answer.message());
+        }
+        if (answer.isDone() && !answer.body().path("Driver").stringValue("").equals(NAME)) {
+            throw new RefusedException(
+                    new Problem(
+                            "another driver already has a Docker network named " + NAME,
+                            "remove it with: docker network rm " + NAME));
+        }
+        return answer;
+    }
+
+    private static String subnet(DockerApi.Answer network) {
+        return network.body().at("/IPAM/Config/0/Subnet").stringValue("");
+    }
+
+    /// With a subnet, because Docker takes `--ip` only then.
+    private void create() throws IOException {
+        String request =
+                """
+                {"Name":"%1$s","Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
+                        .formatted(NAME, cluster.network());
+        DockerApi.Answer made = docker.ask("POST", "/networks/create", request);
+        if (!made.isDone()) {
+
+            throw new IOException("cannot create the Docker network: " + made.message());
+        }
+    }
+
+    private void requireUnused(String network) throws IOException {
+        JsonNode all = docker.ask("GET", "/networks/" + network, "").body();
+        List<String> users =
+                all.path("Containers")
+                        .valueStream()
+                        .map(container -> container.path("Name").stringValue("?"))
+                        .toList();
+        if (!users.isEmpty()) {
+            throw kept(all.path("Name").stringValue("") + " has " + String.join(", ", users));
+        }
+    }
+
+    private static RefusedException kept(String why) {
+        return new RefusedException(
+                new Problem(
+                        "cannot remove a Docker network: " + why,
+                        "stop the containers on it, or disconnect them"));
+    }
+
+    private void remove(String network) throws IOException {
+        DockerApi.Answer removed = docker.ask("DELETE", "/networks/" + network, "");
+        if (!removed.isDone()) {
+            throw kept(removed.message());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import warren.control.http.UnixHttp;
+
+/// Sends requests to the agent, and turns its failures into messages for the user.
+final class AgentClient {
+    /// More than the peers of a thousand nodes need (about 0.5 KB each).
+    private static final int LIMIT = 32 << 20;
+
+    /// How long an agent may take to start.
+    private static final Duration START = Duration.ofSeconds(30);
+
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final Path socket;
+
+    AgentClient(Path socket) {
+        this.socket = socket;
+    }
+
+    byte[] get(String path, Duration limit) throws IOException {
+        return exchange("GET", path, new byte[0], limit);
+    }
+
+    byte[] post(String path, byte[] body, Duration limit) throws IOException {
+        return exchange("POST", path, body, limit);
+    }
+
+    private byte[] exchange(String method, String path, byte[] body, Duration limit)
+            throws IOException {
+        try (UnixHttp http = connect(limit)) {
+            UnixHttp.Response response = http.send(method, path, body);
+            byte[] answer = response.body().readNBytes(LIMIT + 1);
+            if (answer.length > LIMIT) {
+                throw new IOException("the agent's response is too long");
+            }
+            if (response.status() / 100 != 2) {
+                throw new RefusedException(problem(response.status(), answer));
+            }
+            return answer;
+        } catch (SocketTimeoutException _) {
+            throw new RefusedException(
+                    new Problem("the agent did not answer in time", "see the agent's log"));
+        } catch (EOFException e) {
+            throw new IOException("the agent closed the connection before it answered", e);
+        }
+    }
+
+    /// An agent that starts is waited for: it opens its socket some seconds after it has begun.
+    private UnixHttp connect(Duration limit) throws IOException {
+        long end = System.nanoTime() + START.toNanos();
+        while (true) {
+            try {
+                return new UnixHttp(socket, limit);
+            } catch (IOException e) {
+                if (!isStarting() || System.nanoTime() - end > 0) {
+                    throw notRunning(e);
+                }
+            }
+            try {
+                Thread.sleep(PAUSE);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while the agent starts");
+            }
+        }
+    }
+
+    /// Whether there is a process that has written its id to the agent's lock.
+    private boolean isStarting() {
+        try {
+            String holder = Files.readString(socket.resolveSibling(ControlClient.LOCK)).strip();
+            return ProcessHandle.of(Long.parseLong(holder)).isPresent();
+        } catch (IOException | NumberFormatException _) {
+            return false;
+        }
+    }
+
+    private IOException notRunning(IOException cause) {
+        Path directory = socket.toAbsolutePath().getParent();
+        boolean closed =
+                directory != null && Files.exists(directory) && !Files.isExecutable(directory);
+        if (closed || (Files.exists(socket) && !Files.isWritable(socket))) {
+            return new RefusedException(
+                    new Problem("no permission to use " + socket, "run the command as root"));
+        }
+        RefusedException refused =
+                new RefusedException(
+                        new Problem(
+                                "the agent is not running (cannot connect to " + socket + ")",
+                                "start it with `systemctl start warren` or `warren agent`"));
+        refused.addSuppressed(cause);
+        return refused;
+    }
+
+    private static Problem problem(int status, byte[] body) {
+        try {
+            return Message.read(Problem.class, body);
+        } catch (MalformedJsonException _) {
+            return new Problem("the agent answered with HTTP status " + status, null);
+        }
+    }
+}
