@@ -62,6 +62,7 @@ public final class GossipLoop {
     // Owned by the loop.
     private final Gossip gossip;
     private final Ledger ledger;
+    private final NameCache nameCache;
     private final Clones clones = new Clones();
     private final MemberLog told = new MemberLog();
     private @Nullable GossipSocket socket;
@@ -74,6 +75,7 @@ public final class GossipLoop {
     private volatile @Nullable String deafness;
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
     private volatile int unnamed;
+    private volatile boolean namesCurrent;
 
     /// @param node as loaded or just created; its own record must have been saved
     public GossipLoop(
@@ -101,6 +103,7 @@ public final class GossipLoop {
                         host.nanoTime(),
                         host.judge(node.cluster().id()));
         this.ledger = new Ledger(node, files, gossip);
+        this.nameCache = new NameCache(files, gossip);
     }
 
     /// Starts the loop. When this returns, the view contains every node known from disk: with an
@@ -112,6 +115,9 @@ public final class GossipLoop {
         updateStanding();
         gossip.restore(node.others(), host.nanoTime());
         view = new MembersView(ledger.own(), gossip.members());
+        nameCache.restore();
+        names = Map.copyOf(gossip.names());
+        namesCurrent = gossip.areNamesCurrent();
         loop.start();
         // The agent may have ended after saving secrets and before announcing them.
         publish(content -> content.withEpochs(standing.tags()));
@@ -125,6 +131,7 @@ public final class GossipLoop {
         try {
             loop.run(
                     () -> {
+                        nameCache.save();
                         ledger.saveRecords();
                         closeSocket();
                     },
@@ -168,6 +175,12 @@ public final class GossipLoop {
     /// whether it owns their addresses.
     public Map<NodeId, List<NamedAddress>> names() {
         return names;
+    }
+
+    /// Whether [#names] has caught up with a peer since the start. True at once without peers, and
+    /// after eight seconds if none answers. Read it before [#names].
+    public boolean areNamesCurrent() {
+        return namesCurrent;
     }
 
     /// Nodes whose identity two machines use. May include this node.
@@ -317,6 +330,8 @@ public final class GossipLoop {
         if (viewOutdated) { // the task that publishes it found no room in the queue
             publishView();
         }
+        viewNames();
+        nameCache.saveIfDue(nowNanos);
         if (ledger.isDue(nowNanos)) {
             saveLate();
         }
@@ -364,6 +379,9 @@ public final class GossipLoop {
             loop.offer(
                     () -> {
                         gossip.onDatagram(from, payload, host.nanoTime());
+                        if (!namesCurrent) {
+                            viewNames();
+                        }
                         reschedule();
                     });
         }
@@ -383,8 +401,12 @@ public final class GossipLoop {
     }
 
     private void viewNames() {
-        namesOutdated = false;
-        names = Map.copyOf(gossip.names());
+        publishOutdated(); // address claims first: a name counts only if its node owns the address
+        if (namesOutdated) {
+            namesOutdated = false;
+            names = Map.copyOf(gossip.names());
+        }
+        namesCurrent = gossip.areNamesCurrent();
     }
 
     private void publishOutdated() {
@@ -427,6 +449,7 @@ public final class GossipLoop {
                     changed();
                 }
                 case GossipEvent.NamesChanged _ -> {
+                    nameCache.changed(host.nanoTime());
                     if (!namesOutdated) { // once for all of a datagram
                         namesOutdated = true;
                         loop.offer(GossipLoop.this::viewNames);

@@ -14,11 +14,13 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NamePage;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
+import warren.cluster.store.NamesFile;
 import warren.cluster.store.StateFiles;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -33,6 +35,7 @@ import warren.net.PublicKey;
 /// | `secrets`         | the cluster secrets and the evictions       | init, join, gossip loop |
 /// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
+/// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
 /// | `containers.json` | the attached containers                     | reconcile loop          |
@@ -45,6 +48,7 @@ public final class NodeFiles {
     private static final String SECRETS = "secrets";
     private static final String SETTINGS = "node.json";
     private static final String RECORDS = "records";
+    private static final String NAMES = "names";
     private static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     private static final String CONTAINERS = "containers.json";
@@ -139,6 +143,16 @@ public final class NodeFiles {
                 StateFiles.secrets(new StateFiles.SecretsFile(cluster, epochs, evictions)));
     }
 
+    /// @throws IllegalArgumentException if the file is damaged
+    public List<NamePage> names() throws IOException {
+        byte[] file = directory.read(NAMES);
+        return file == null ? List.of() : NamesFile.parse(file);
+    }
+
+    public void saveNames(List<NamePage> pages) throws IOException {
+        directory.write(NAMES, NamesFile.encode(pages));
+    }
+
     /// The owner of each disputed WireGuard key.
     public Map<PublicKey, NodeId> keyOwners() throws IOException {
         byte[] file = directory.read(KEY_OWNERS);
@@ -175,6 +189,7 @@ public final class NodeFiles {
                         SECRETS,
                         SETTINGS,
                         ADDRESSES,
+                        NAMES,
                         KEY_OWNERS,
                         CONTAINERS,
                         INTERFACE,

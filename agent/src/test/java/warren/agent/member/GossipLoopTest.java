@@ -2,13 +2,16 @@
 package warren.agent.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -30,6 +33,8 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NamePage;
+import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -162,6 +167,27 @@ class GossipLoopTest {
             admit(KnownNode.unheard(record(cloned, i, 100 + i % 2)));
         }
         assertEquals(Set.of(cloned.id()), gossip.clones());
+    }
+
+    @Test
+    void savedNamesAreThereFromTheStartAndADamagedFileIsIgnored()
+            throws IOException, InterruptedException {
+        gossip.stop();
+        Identity peer = Identity.generate(random);
+        others = List.of(KnownNode.unheard(record(peer, 1, FOREIGN_INSTANCE)));
+        List<NamedAddress> names = List.of(new NamedAddress("db", IpAddress.parse("10.100.0.2")));
+        NodeFiles files = new NodeFiles(StateDirectory.open(directory));
+        files.saveNames(List.of(NamePage.sign(0, 1, names, peer, CLUSTER)));
+        start();
+        assertEquals(Map.of(peer.id(), names), gossip.names());
+        gossip.stop();
+
+        Files.writeString(directory.resolve("names"), "damaged");
+        start();
+        assertEquals(Map.of(), gossip.names());
+        gossip.stop();
+        files.forget();
+        assertFalse(Files.exists(directory.resolve("names")));
     }
 
     private KnownNode ours(long sequence) {

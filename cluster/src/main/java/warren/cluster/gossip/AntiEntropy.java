@@ -72,8 +72,18 @@ final class AntiEntropy {
 
     /// Compares with one node now.
     void with(MemberEntry entry, long nowNanos) {
+        sendRoots(entry, tree.nameRoot(), nowNanos);
+    }
+
+    /// Compares with one node now, and gets its name buckets even if they equal ours. Equal roots
+    /// are not answered, so this sends one that differs.
+    void requestNameBuckets(MemberEntry entry, long nowNanos) {
+        sendRoots(entry, ~tree.nameRoot(), nowNanos);
+    }
+
+    private void sendRoots(MemberEntry entry, long nameRoot, long nowNanos) {
         if (entry.link().spend(nowNanos)) {
-            WireWriter body = new WireWriter(16).u64(tree.root()).u64(tree.nameRoot());
+            WireWriter body = new WireWriter(16).u64(tree.root()).u64(nameRoot);
             sender.send(entry, GossipLayout.SYNC_ROOT, 0, body);
         }
     }

@@ -14,6 +14,7 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -132,7 +133,23 @@ public final class Gossip {
     public void restore(List<KnownNode> nodes, long nowNanos) {
         timers.begin(nowNanos);
         parts.introductions.restore(nodes, nowNanos);
-        parts.names.restored();
+        parts.names.restored(nowNanos);
+    }
+
+    /// Restores what [#namePages] returned before a restart, without verifying it again. Call it
+    /// right after [#restore].
+    public void restoreNames(List<NamePage> saved) {
+        parts.names.restore(saved);
+    }
+
+    /// The name pages of all nodes, for saving.
+    public List<NamePage> namePages() {
+        return parts.names.pages();
+    }
+
+    /// False after [#restore] until the names are in sync with a peer, for at most eight seconds.
+    public boolean areNamesCurrent() {
+        return parts.names.isCurrent();
     }
 
     /// Loads the saved epochs (newest first) and evictions. Call it before anything else.
@@ -209,8 +226,8 @@ public final class Gossip {
         parts.secrets.startTelling(nowNanos);
     }
 
-    /// Spreads the names of this node's containers, in the place of those before. Changes of one
-    /// second travel together.
+    /// Spreads the names of this node's containers, in the place of those before. If they do not
+    /// all fit, the first ones are kept.
     ///
     /// @return how many there is no room for
     public int publishNames(Collection<NamedAddress> own, long nowNanos) {

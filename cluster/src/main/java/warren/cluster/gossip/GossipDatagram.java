@@ -56,6 +56,9 @@ sealed interface GossipDatagram {
 
     record NameWant(List<PageId> pages) implements GossipDatagram {}
 
+    /// New pages that the receiver forwards, after the record they depend on.
+    record NamePush(List<GossipUpdate> updates) implements GossipDatagram {}
+
     /// A page of a node's names.
     record PageId(NodeId node, int page) {}
 
@@ -117,6 +120,7 @@ sealed interface GossipDatagram {
                     case GossipLayout.NAME_BUCKETS -> new NameBuckets(buckets(in));
                     case GossipLayout.NAME_OFFERS -> new NameOffers(GossipUpdate.read(in, from));
                     case GossipLayout.NAME_WANT -> new NameWant(pages(in));
+                    case GossipLayout.NAME_PUSH -> new NamePush(GossipUpdate.read(in, from));
                     default -> Malformed.UNKNOWN_TYPE;
                 };
         return in.failed() ? Malformed.BAD_BODY : datagram;

@@ -21,6 +21,7 @@ final class GossipLayout {
     static final int NAME_BUCKETS = 9;
     static final int NAME_OFFERS = 10;
     static final int NAME_WANT = 11;
+    static final int NAME_PUSH = 12;
 
     static final int UPDATE_STATE = 1;
     static final int UPDATE_NODE = 2;
@@ -133,8 +134,21 @@ final class GossipLayout {
 
     static final long TRUST_INTERVAL = 20 * MILLISECOND;
 
-    /// How long a node collects changes of its own names before it signs them.
-    static final long NAMES_INTERVAL = SECOND;
+    /// How many changes of its own names a node signs without delay.
+    static final int NAMES_BURST = 16;
+
+    /// After a burst, a node signs once per interval. The interval grows with the cluster, because
+    /// every node verifies every page.
+    static final long NAMES_INTERVAL_PER_NODE = 10 * MILLISECOND;
+
+    static final long NAMES_INTERVAL_MIN = 100 * MILLISECOND;
+    static final long NAMES_INTERVAL_MAX = SECOND;
+
+    /// The first pause between a starting node's comparisons of names. It doubles each time.
+    static final long CATCH_UP_PAUSE = 100 * MILLISECOND;
+
+    /// When a starting node stops waiting for its peers' names. Allows for one lost handshake.
+    static final long CATCH_UP_TIMEOUT = 8 * SECOND;
 
     /// How long we wait for a page before we ask the next node that offers it.
     static final long PAGE_TIMEOUT = 500 * MILLISECOND;

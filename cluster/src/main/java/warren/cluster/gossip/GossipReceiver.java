@@ -161,6 +161,8 @@ final class GossipReceiver {
                     names.onOffers(from, offers, nowNanos);
             case GossipDatagram.NameWant(List<GossipDatagram.PageId> pages) ->
                     names.onWant(from, pages, nowNanos);
+            case GossipDatagram.NamePush(List<GossipUpdate> pushed) ->
+                    updates.applyPushed(from, pushed, nowNanos);
             case GossipDatagram.Malformed malformed -> {
                 return switch (malformed) {
                     case UNKNOWN_TYPE -> GossipDrop.UNKNOWN_TYPE;

@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.MemberState;
@@ -79,8 +80,17 @@ final class GossipSender {
     }
 
     void sendUpdates(MemberEntry to, int type, List<byte[]> updates, long nowNanos) {
+        sendWhile(() -> to.link().spend(nowNanos), to, type, updates);
+    }
+
+    /// Like [#sendUpdates], within the budget for pushes.
+    void push(MemberEntry to, int type, List<byte[]> updates, long nowNanos) {
+        sendWhile(() -> to.link().pushes.spend(nowNanos), to, type, updates);
+    }
+
+    private void sendWhile(BooleanSupplier budget, MemberEntry to, int type, List<byte[]> updates) {
         int done = 0;
-        while (done < updates.size() && to.link().spend(nowNanos)) {
+        while (done < updates.size() && budget.getAsBoolean()) {
             WireWriter body = new WireWriter();
             while (done < updates.size() && body.length() + updates.get(done).length <= ROOM) {
                 body.put(updates.get(done++));

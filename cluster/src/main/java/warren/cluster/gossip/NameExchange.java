@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.GossipDatagram.PageId;
 import warren.cluster.gossip.GossipUpdate.PageNumber;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.node.Capability;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
@@ -17,9 +18,11 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
 
-/// Spreads what nodes call their containers. A rumour only offers a page, in some twenty bytes; who
-/// lacks the page asks for it, once, and then offers it too. Each comparison of [AntiEntropy]
-/// includes the names. Confined to the gossip loop.
+/// Spreads what nodes call their containers. A new page is pushed at once along a broadcast tree.
+/// Rumours repair what the push missed: they offer a page in some twenty bytes, and a node that
+/// lacks it asks for it. Each comparison of [AntiEntropy] includes the names. Confined to the
+/// gossip
+/// loop.
 ///
 /// ```
 /// A -> B  SYNC_ROOT      also the hash of all names
@@ -38,15 +41,13 @@ final class NameExchange {
     private final AntiEntropy antiEntropy;
     private final MemberTable.Watcher watcher;
     private final OwnNames own;
+    private final NameCatchUp catchUp;
 
     /// When we asked for a page that a rumour offered.
     private final Map<PageId, Long> awaited = BoundedMap.byAge(GossipLayout.MAX_AWAITED);
 
     /// At least as many pages as are kept.
     private int pages;
-
-    /// Whether to compare with the next node that speaks.
-    private boolean behind;
 
     NameExchange(
             GossipContext context,
@@ -62,6 +63,7 @@ final class NameExchange {
         this.antiEntropy = antiEntropy;
         this.watcher = watcher;
         this.own = new OwnNames(context.cluster(), identity, self);
+        this.catchUp = new NameCatchUp(context, antiEntropy);
     }
 
     /// See [Gossip#publishNames].
@@ -82,17 +84,35 @@ final class NameExchange {
         return all;
     }
 
-    /// A node that restarts has the records of others on disk, but not their names: it compares
-    /// with the first that speaks to it.
-    void restored() {
-        behind = true;
+    /// The pages of all nodes, this one included.
+    List<NamePage> pages() {
+        List<NamePage> all = new ArrayList<>(self.names);
+        roster.all().forEach(entry -> all.addAll(entry.names));
+        return all;
+    }
+
+    /// See [Gossip#restoreNames].
+    void restore(List<NamePage> saved) {
+        for (NamePage page : saved) {
+            MemberEntry entry = tree.get(page.node());
+            if (entry == self) {
+                own.restore(page);
+            } else if (entry != null && makeRoom()) {
+                keep(entry, page);
+            }
+        }
+    }
+
+    void restored(long nowNanos) {
+        catchUp.start(nowNanos);
+    }
+
+    boolean isCurrent() {
+        return catchUp.isDone();
     }
 
     void heard(MemberEntry from, long nowNanos) {
-        if (behind) {
-            behind = false;
-            antiEntropy.with(from, nowNanos);
-        }
+        catchUp.heard(from, nowNanos);
     }
 
     /// @param root null from a node that does not know of names
@@ -115,6 +135,8 @@ final class NameExchange {
             int number = (first + i) % GossipLayout.BUCKETS;
             if (mine[number] != theirs[number]) {
                 tree.members(number).forEach(entry -> offers.add(GossipUpdate.offer(entry)));
+            } else {
+                catchUp.matched(number);
             }
         }
         if (!offers.isEmpty()) {
@@ -187,7 +209,7 @@ final class NameExchange {
         want(from, wanted, nowNanos);
     }
 
-    void onPage(MemberEntry from, byte[] bytes, long nowNanos) {
+    void onPage(MemberEntry from, byte[] bytes, boolean pushed, long nowNanos) {
         NamePage page = judge.parsePage(bytes);
         MemberEntry entry = page == null ? null : tree.get(page.node());
         if (page == null
@@ -202,8 +224,8 @@ final class NameExchange {
             signSoon(nowNanos);
         } else if (page(entry, page.number()) != null || makeRoom()) {
             keep(entry, page);
-            if (awaited.remove(new PageId(page.node(), page.number())) != null) {
-                spread(entry);
+            if (awaited.remove(new PageId(page.node(), page.number())) != null || pushed) {
+                spread(entry, List.of(page), nowNanos);
             }
         }
     }
@@ -269,18 +291,46 @@ final class NameExchange {
 
     private void signSoon(long nowNanos) {
         if (own.schedule()) {
-            context.timers().at(own.dueNanos(nowNanos), (now, _) -> sign(now));
+            context.timers().at(own.dueNanos(signingInterval(), nowNanos), (now, _) -> sign(now));
         }
     }
 
     private void sign(long nowNanos) {
-        if (own.sign(nowNanos)) {
+        List<NamePage> signed = own.sign(signingInterval(), nowNanos);
+        if (!signed.isEmpty()) {
             tree.changed(self.id);
-            spread(self);
+            context.outbox().on(new GossipEvent.NamesChanged(self.id));
+            spread(self, signed, nowNanos);
         }
     }
 
-    private void spread(MemberEntry entry) {
+    private long signingInterval() {
+        return Math.clamp(
+                roster.present() * GossipLayout.NAMES_INTERVAL_PER_NODE,
+                GossipLayout.NAMES_INTERVAL_MIN,
+                GossipLayout.NAMES_INTERVAL_MAX);
+    }
+
+    private void push(MemberEntry to, MemberEntry owner, List<NamePage> changed, long nowNanos) {
+        List<byte[]> updates = new ArrayList<>();
+        if (owner.recordSent != Rumours.IDLE) { // it may claim the addresses of the new names
+            updates.add(GossipUpdate.node(owner));
+        }
+        if (to.record.supports(Capability.NAME_PUSH)) {
+            changed.forEach(page -> updates.add(GossipUpdate.page(page)));
+            context.sender().push(to, GossipLayout.NAME_PUSH, updates, nowNanos);
+        } else { // an older node passes on only pages that it asked for
+            updates.add(GossipUpdate.offer(owner));
+            context.sender().push(to, GossipLayout.GOSSIP, updates, nowNanos);
+        }
+    }
+
+    private void spread(MemberEntry entry, List<NamePage> changed, long nowNanos) {
+        for (MemberEntry child : roster.children(entry.id)) {
+            if (!child.isNew) { // Greeting decides which side starts the handshake
+                push(child, entry, changed, nowNanos);
+            }
+        }
         context.rumours().spreadNames(entry);
         watcher.rumoured();
     }

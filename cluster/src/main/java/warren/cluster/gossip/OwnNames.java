@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
@@ -37,7 +39,9 @@ final class OwnNames {
 
     private boolean scheduled;
     private boolean signed;
-    private long signedNanos;
+
+    /// When the token bucket for signing is full again; valid once `signed`.
+    private long refilledNanos;
 
     OwnNames(ClusterId cluster, Identity identity, MemberEntry self) {
         this.cluster = cluster;
@@ -45,17 +49,45 @@ final class OwnNames {
         this.self = self;
     }
 
-    /// Puts the names on pages.
+    /// Puts the names on pages. If they do not all fit, keeps those that come first.
     ///
     /// @return how many there is no room for
     int arrange(Collection<NamedAddress> wanted) {
         arranged = true;
-        Set<NamedAddress> left = new TreeSet<>(wanted);
+        Set<NamedAddress> unplaced = new LinkedHashSet<>(wanted);
+        Deque<NamedAddress> queue = new ArrayDeque<>(unplaced);
         for (List<NamedAddress> page : pages) {
-            page.removeIf(name -> !left.remove(name));
+            page.removeIf(name -> !unplaced.remove(name));
         }
-        left.removeIf(this::place);
-        return left.size();
+        while (!queue.isEmpty()) {
+            NamedAddress name = queue.removeFirst();
+            if (unplaced.contains(name)) {
+                while (!place(name)) {
+                    if (!evictLast(queue, unplaced)) {
+                        return 1 + queue.size();
+                    }
+                }
+            }
+        }
+        return 0;
+    }
+
+    /// Takes the last placed name of `candidates` off its page; false if none is placed.
+    private boolean evictLast(Deque<NamedAddress> candidates, Set<NamedAddress> unplaced) {
+        for (NamedAddress name : candidates.reversed()) {
+            if (unplaced.add(name)) {
+                pages.forEach(page -> page.remove(name));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Keeps names on the page they had before a restart. Pages travel separately, so peers would
+    /// briefly miss a name that moved.
+    void restore(NamePage page) {
+        outrun(page);
+        pages.set(page.number(), new ArrayList<>(page.names()));
     }
 
     private boolean place(NamedAddress name) {
@@ -89,21 +121,21 @@ final class OwnNames {
         return first;
     }
 
-    long dueNanos(long nowNanos) {
-        long earliest = signedNanos + GossipLayout.NAMES_INTERVAL;
+    long dueNanos(long interval, long nowNanos) {
+        long earliest = refilledNanos - (GossipLayout.NAMES_BURST - 1) * interval;
         return signed && earliest - nowNanos > 0 ? earliest : nowNanos;
     }
 
     /// Signs the pages that have changed.
     ///
-    /// @return whether there were any
-    boolean sign(long nowNanos) {
+    /// @return the new pages
+    List<NamePage> sign(long interval, long nowNanos) {
         scheduled = false;
         if (!arranged) {
-            return false;
+            return List.of();
         }
         List<NamePage> next = new ArrayList<>(self.names);
-        boolean changed = false;
+        List<NamePage> changed = new ArrayList<>();
         for (int i = 0; i < pages.size(); i++) {
             List<NamedAddress> names = pages.get(i);
             boolean isNew = i == next.size();
@@ -115,14 +147,15 @@ final class OwnNames {
                 } else {
                     next.set(i, page);
                 }
-                changed = true;
+                changed.add(page);
             }
         }
         outrun.clear();
-        if (changed) {
+        if (!changed.isEmpty()) {
             self.names = List.copyOf(next);
+            refilledNanos =
+                    (signed && refilledNanos - nowNanos > 0 ? refilledNanos : nowNanos) + interval;
             signed = true;
-            signedNanos = nowNanos;
         }
         return changed;
     }

@@ -36,6 +36,9 @@ final class PeerLink {
     private final Allowance budget =
             new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
+    /// Limits the names we push to it. Separate, so that churn does not starve anti-entropy.
+    final Allowance pushes = new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
+
     /// Limits the signatures we verify because of its updates.
     private final Allowance trust = new Allowance(GossipLayout.TRUST, GossipLayout.TRUST_INTERVAL);
 

@@ -32,6 +32,19 @@ final class Ring {
         return offsets;
     }
 
+    /// The parent of `place` in the broadcast tree whose root is place 0: its peer nearest to the
+    /// root. Peers at distance 1 exist, so the parent is always nearer than its child.
+    static int parent(int place, int n, List<Integer> offsets) {
+        int best = place;
+        for (int offset : offsets) {
+            int peer = (place + offset) % n;
+            if (Math.min(peer, n - peer) < Math.min(best, n - best)) {
+                best = peer;
+            }
+        }
+        return best;
+    }
+
     /// The distances in one direction, from 1 towards half the circle: half as many as peers.
     private static int[] distances(int n) {
         int[] distances = new int[GossipLayout.RING_PEERS / 2];

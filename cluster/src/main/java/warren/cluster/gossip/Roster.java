@@ -120,6 +120,26 @@ final class Roster {
         return drawn;
     }
 
+    /// The ring peers to which this node forwards a broadcast from `origin`. If all nodes agree on
+    /// who is present, each receives it exactly once.
+    List<MemberEntry> children(NodeId origin) {
+        int n = present();
+        List<Integer> offsets = Ring.offsets(n);
+        int root = place(origin);
+        int own = Math.floorMod(place(self) - root, n);
+        return ring().stream()
+                .filter(
+                        peer ->
+                                Ring.parent(Math.floorMod(place(peer.id) - root, n), n, offsets)
+                                        == own)
+                .toList();
+    }
+
+    /// The position on the circle, which includes this node.
+    private int place(NodeId id) {
+        return firstFrom(present, id) + (self.compareTo(id) < 0 ? 1 : 0);
+    }
+
     /// Up to `count` different random entries of `from`, without `not`.
     static List<MemberEntry> some(
             int count,

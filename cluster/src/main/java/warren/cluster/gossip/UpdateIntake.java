@@ -29,6 +29,15 @@ final class UpdateIntake {
     }
 
     void apply(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
+        apply(from, updates, false, nowNanos);
+    }
+
+    void applyPushed(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
+        apply(from, updates, true, nowNanos);
+    }
+
+    private void apply(
+            MemberEntry from, List<GossipUpdate> updates, boolean pushed, long nowNanos) {
         List<NodeId> unknown = new ArrayList<>();
         for (GossipUpdate update : updates) {
             switch (update) {
@@ -40,7 +49,7 @@ final class UpdateIntake {
                 }
                 case GossipUpdate.RollCall call -> rollCalls.answer(call, nowNanos);
                 case GossipUpdate.Offer offer -> names.onOffer(from, offer, nowNanos);
-                case GossipUpdate.Page(byte[] page) -> names.onPage(from, page, nowNanos);
+                case GossipUpdate.Page(byte[] page) -> names.onPage(from, page, pushed, nowNanos);
             }
         }
         antiEntropy.want(from, unknown, nowNanos);

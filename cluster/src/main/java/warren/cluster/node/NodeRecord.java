@@ -4,7 +4,9 @@ package warren.cluster.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Set;
 import warren.net.PublicKey;
 
 /// A node's signed content, together with the exact bytes that were signed. So a relay passes on
@@ -22,22 +24,45 @@ public final class NodeRecord implements ParsedRecord {
     private final IdentityKey identity;
     private final PublicKey agreementKey;
     private final NodeContent content;
+    private final Set<Capability> capabilities;
     private final int tag;
 
-    NodeRecord(byte[] bytes, IdentityKey identity, PublicKey agreementKey, NodeContent content) {
+    NodeRecord(
+            byte[] bytes,
+            IdentityKey identity,
+            PublicKey agreementKey,
+            NodeContent content,
+            Set<Capability> capabilities) {
         this.bytes = bytes;
         this.identity = identity;
         this.agreementKey = agreementKey;
         this.content = content;
+        this.capabilities = Set.copyOf(capabilities);
         this.tag = new WireReader(LabelledHash.of(4, "warren record tag", bytes)).u32();
     }
 
-    /// Signs `content` for one cluster.
+    /// Signs `content` for one cluster, with all capabilities of this release.
     ///
     /// @throws IllegalArgumentException if the record would be longer than [#MAX_LENGTH]
     public static NodeRecord sign(NodeContent content, Identity identity, ClusterId cluster) {
-        byte[] body = NodeRecordCodec.encode(content, identity.key(), identity.agreementKey());
+        return sign(content, EnumSet.allOf(Capability.class), identity, cluster);
+    }
+
+    /// Signs `content` with these capabilities. They are omitted if only they do not fit, so that a
+    /// node with a full record still starts after an upgrade.
+    public static NodeRecord sign(
+            NodeContent content,
+            Set<Capability> capabilities,
+            Identity identity,
+            ClusterId cluster) {
+        byte[] body =
+                NodeRecordCodec.withCapabilities(
+                        NodeRecordCodec.encode(content, identity.key(), identity.agreementKey()),
+                        capabilities);
         if (body.length + IdentityKey.SIGNATURE_LENGTH > MAX_LENGTH) {
+            if (!capabilities.isEmpty()) {
+                return sign(content, Set.of(), identity, cluster);
+            }
             throw new IllegalArgumentException(
                     "the node record would be too long: too many claims, or host"
                             + " names among the endpoints that are too long");
@@ -45,7 +70,8 @@ public final class NodeRecord implements ParsedRecord {
         byte[] signature = identity.sign(signed(cluster, body));
         byte[] bytes = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, bytes, body.length, signature.length);
-        return new NodeRecord(bytes, identity.key(), identity.agreementKey(), content);
+        return new NodeRecord(
+                bytes, identity.key(), identity.agreementKey(), content, capabilities);
     }
 
     /// Reads a record without checking its signature. The bytes are copied.
@@ -76,6 +102,10 @@ public final class NodeRecord implements ParsedRecord {
 
     public NodeContent content() {
         return content;
+    }
+
+    public boolean supports(Capability capability) {
+        return capabilities.contains(capability);
     }
 
     public String name() {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ParsedRecord.Malformed;
 import warren.net.IpAddress;
@@ -49,6 +50,7 @@ public final class NodeRecordCodec {
 
     private static final int TRUSTED = 21;
     private static final int RELAYS = 22;
+    private static final int CAPABILITIES = 23;
 
     static final int AGREEMENT_KEY_LENGTH = 32;
     private static final int HEADER_LENGTH = 1 + IdentityKey.LENGTH + AGREEMENT_KEY_LENGTH + 8;
@@ -92,6 +94,16 @@ public final class NodeRecordCodec {
         return out.toBytes();
     }
 
+    /// Appends the capabilities to the result of [#encode].
+    static byte[] withCapabilities(byte[] body, Set<Capability> capabilities) {
+        return capabilities.isEmpty()
+                ? body
+                : new WireWriter()
+                        .put(body)
+                        .field(CAPABILITIES, Capability.encode(capabilities))
+                        .toBytes();
+    }
+
     static ParsedRecord parse(byte[] bytes) {
         if (bytes.length < MIN_LENGTH) {
             return Malformed.TOO_SHORT;
@@ -120,7 +132,8 @@ public final class NodeRecordCodec {
         NodeContent content = fields.content();
         return content == null
                 ? fields.complete() ? Malformed.BAD_FIELD : Malformed.MISSING_FIELD
-                : new NodeRecord(bytes.clone(), identity, agreementKey, content);
+                : new NodeRecord(
+                        bytes.clone(), identity, agreementKey, content, fields.capabilities);
     }
 
     private static byte[] claims(List<Claim> claims, boolean asked) {
@@ -150,6 +163,7 @@ public final class NodeRecordCodec {
         private final List<IpPrefix> trusted = new ArrayList<>();
         private final List<NodeId> relays = new ArrayList<>();
         private boolean leaving;
+        private Set<Capability> capabilities = Set.of();
 
         void read(int tag, WireReader in) {
             switch (tag) {
@@ -168,6 +182,7 @@ public final class NodeRecordCodec {
                         relays.add(new NodeId(in.u16(), in.u64()));
                     }
                 }
+                case CAPABILITIES -> capabilities = Capability.decode(in.take(in.remaining()));
                 default -> {
                     return; // a field of a later version
                 }

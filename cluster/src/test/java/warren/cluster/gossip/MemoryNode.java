@@ -3,20 +3,24 @@ package warren.cluster.gossip;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinPipe;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
+import warren.cluster.node.Capability;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
@@ -72,6 +76,9 @@ public final class MemoryNode {
 
     /// The contents of a stopped node's disk.
     private List<KnownNode> disk = List.of();
+
+    private List<NamePage> savedNames = List.of();
+    private Set<Capability> capabilities = EnumSet.allOf(Capability.class);
 
     private List<Epoch> epochs;
     private List<Eviction> evictions = List.of();
@@ -169,6 +176,7 @@ public final class MemoryNode {
         gossip.resume(epochs, evictions);
         updateViews(true);
         gossip.restore(disk, cluster.now());
+        gossip.restoreNames(savedNames);
         settle();
     }
 
@@ -176,6 +184,7 @@ public final class MemoryNode {
     public void crash() {
         cluster.note(name() + " crashes");
         disk = gossip().known();
+        savedNames = gossip().namePages();
         stop();
     }
 
@@ -184,6 +193,13 @@ public final class MemoryNode {
         crash();
         powered = false;
         tunnel.lose();
+    }
+
+    /// Publishes a record with only these capabilities.
+    void advertise(Set<Capability> supported) {
+        capabilities = supported;
+        publishAbove(0);
+        settle();
     }
 
     /// Forgets the sequence numbers it has used, like a disk restored from a backup.
@@ -421,7 +437,7 @@ public final class MemoryNode {
 
     private NodeRecord record(long number) {
         NodeContent content = Nodes.content(name(), number).withEpochs(tags());
-        return NodeRecord.sign(content, identity, Nodes.CLUSTER);
+        return NodeRecord.sign(content, capabilities, identity, Nodes.CLUSTER);
     }
 
     private List<Integer> tags() {

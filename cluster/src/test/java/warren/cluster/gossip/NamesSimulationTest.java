@@ -1,25 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.cluster.gossip.MemoryCluster.SECOND;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.cluster.node.Claim;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.WireWriter;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The names of containers, in simulated clusters.
 final class NamesSimulationTest {
+    private static final long SEED = Long.getLong("warren.seed", 1);
+
+    /// The longest one-way delay of the simulated network.
+    private static final long HOP = 21 * SECOND / 1000;
+
     private static List<String> names(String prefix, int count) {
         return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
     }
@@ -75,7 +85,10 @@ final class NamesSimulationTest {
     void whatNobodyHeardIsRepaired() {
         MemoryCluster cluster = formed(10, 2);
         MemoryNode node = cluster.nodes().get(3);
-        cluster.says((_, payload) -> payload[1] != GossipLayout.NAME_WANT);
+        cluster.says(
+                (_, payload) ->
+                        payload[1] != GossipLayout.NAME_WANT
+                                && payload[1] != GossipLayout.NAME_PUSH);
         node.name(List.of("web"));
         cluster.run(5 * SECOND);
         cluster.says((_, _) -> true);
@@ -166,5 +179,138 @@ final class NamesSimulationTest {
         named.run(100 * SECOND);
         long more = named.sentBytes() - namedBefore - (plain.sentBytes() - plainBefore);
         assertTrue(Math.abs(more) < 2 * 100 * 100, () -> more / 100 + " bytes a node in 100 s");
+    }
+
+    @Test
+    void everyChangeOfABurstArrivesInOneHopWithItsClaim() {
+        MemoryCluster cluster = formed(8, SEED);
+        MemoryNode node = cluster.nodes().get(3);
+        for (int i = 1; i <= 30; i++) {
+            node.claim(new Claim(IpPrefix.parse("10.100." + i + ".0/26"), i, false));
+            node.name(names("web", i));
+            cluster.run(HOP);
+            assertTrue(allKnow(cluster, node, names("web", i)), cluster::explain);
+            assertTrue(cluster.recordsAgree(), cluster::explain);
+            cluster.run(SECOND / 10);
+        }
+    }
+
+    @Test
+    void aHundredNodesGetAChangeInFiveHopsAndChurnIsBounded() {
+        pushAndChurn(100, 5);
+    }
+
+    @Test
+    @Tag("long")
+    void aThousandNodesGetAChangeInEightHopsAndChurnIsBounded() {
+        pushAndChurn(1000, 8);
+    }
+
+    private static void pushAndChurn(int size, int hops) {
+        MemoryCluster cluster = new MemoryCluster(SEED);
+        cluster.verifies(false);
+        cluster.populate(size);
+        cluster.run(20 * SECOND);
+        MemoryNode node = cluster.nodes().get(3);
+        node.name(List.of("web"));
+        cluster.run(hops * HOP);
+        assertTrue(allKnow(cluster, node, List.of("web")), cluster::explain);
+
+        long before = cluster.sentBytes();
+        for (int i = 0; i < 500; i++) {
+            node.name(List.of("web" + i));
+            cluster.run(SECOND / 50);
+        }
+        long rate = (cluster.sentBytes() - before) / size / 10;
+        assertTrue(rate < 2_500, () -> rate + " bytes per node and second");
+        await(cluster, 2, node, List.of("web499"));
+    }
+
+    @Test
+    void nodesWithoutTheCapabilityGetAnOfferInstead() {
+        MemoryCluster cluster = formed(5, SEED);
+        cluster.nodes().stream().skip(1).forEach(node -> node.advertise(Set.of()));
+        cluster.run(5 * SECOND);
+        MemoryNode node = cluster.nodes().getFirst();
+        node.name(List.of("web"));
+        cluster.run(3 * HOP);
+        assertTrue(allKnow(cluster, node, List.of("web")), cluster::explain);
+        assertEquals(0, cluster.sentBytes(GossipLayout.NAME_PUSH));
+    }
+
+    @Test
+    void overflowKeepsTheFirstNamesAndIsStable() {
+        MemoryCluster cluster = formed(2, SEED);
+        MemoryNode node = cluster.nodes().getFirst();
+        List<NamedAddress> names = new ArrayList<>();
+        for (int i = 0; i < 1500; i++) {
+            names.add(
+                    new NamedAddress(
+                            "x".repeat(cluster.random().nextInt(55)) + i, IpAddress.v4(i)));
+        }
+        for (int round = 0; round < 3; round++) {
+            Collections.shuffle(names, cluster.random());
+            int left = node.gossip().publishNames(names, cluster.now());
+            cluster.run(3 * SECOND);
+            assertTrue(left > 0 && left < 750, () -> left + " left");
+            assertTrue(
+                    allKnow(
+                            cluster,
+                            node,
+                            names.stream().limit(1500L - left).map(NamedAddress::name).toList()));
+            List<NamePage> pages = node.gossip().namePages();
+            assertEquals(left, node.gossip().publishNames(names, cluster.now()));
+            cluster.run(3 * SECOND);
+            assertEquals(pages, node.gossip().namePages());
+        }
+    }
+
+    @Test
+    void aRestartedNodeIsCurrentOnlyOnceItHasWhatItMissed() {
+        MemoryCluster cluster = formed(5, SEED);
+        MemoryNode node = cluster.nodes().get(0);
+        MemoryNode other = cluster.nodes().get(1);
+        other.name(List.of("db"));
+        await(cluster, 1, other, List.of("db"));
+        node.crash();
+        other.name(List.of("db", "web"));
+        cluster.run(30 * SECOND);
+        node.start();
+        assertTrue(knows(node, other, List.of("db")));
+        assertFalse(node.gossip().areNamesCurrent());
+        assertTrue(cluster.runUntilTrue(2 * SECOND, node.gossip()::areNamesCurrent) >= 0);
+        assertTrue(knows(node, other, List.of("db", "web")));
+    }
+
+    @Test
+    void aNodeWithoutReachablePeersStopsWaiting() {
+        assertTrue(new MemoryCluster(SEED).boot().gossip().areNamesCurrent());
+        MemoryCluster cluster = formed(2, SEED);
+        cluster.nodes().forEach(MemoryNode::crash);
+        MemoryNode node = cluster.nodes().getFirst();
+        node.start();
+        cluster.run(7 * SECOND);
+        assertFalse(node.gossip().areNamesCurrent());
+        cluster.run(SECOND);
+        assertTrue(node.gossip().areNamesCurrent());
+    }
+
+    @Test
+    void peersNeverMissANameOfARestartingNode() {
+        MemoryCluster cluster = formed(3, SEED);
+        MemoryNode node = cluster.nodes().getFirst();
+        List<String> names = names("this-name-needs-a-lot-of-room-on-its-page-", 60);
+        List<NamedAddress> named =
+                names.stream().map(name -> new NamedAddress(name, IpAddress.v4(1))).toList();
+        node.gossip().publishNames(named, cluster.now());
+        await(cluster, 2, node, names);
+        node.crash();
+        cluster.run(60 * SECOND);
+        node.start();
+        node.gossip().publishNames(named.reversed(), cluster.now());
+        for (int i = 0; i < 3000; i++) {
+            assertTrue(allKnow(cluster, node, names), cluster::explain);
+            cluster.run(SECOND / 1000);
+        }
     }
 }

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/// Compares names with peers after a start, until every bucket has matched a peer's once. Under
+/// churn, all buckets may never match at the same time. Confined to the gossip loop.
+final class NameCatchUp {
+    private final GossipContext context;
+    private final AntiEntropy antiEntropy;
+    private final BitSet unconfirmed = new BitSet();
+    private @Nullable MemberEntry lastHeard;
+
+    /// Whether to compare with the next node that is heard, even after the timeout.
+    private boolean waiting;
+
+    NameCatchUp(GossipContext context, AntiEntropy antiEntropy) {
+        this.context = context;
+        this.antiEntropy = antiEntropy;
+    }
+
+    void start(long nowNanos) {
+        waiting = true;
+        if (context.roster().all().stream().anyMatch(entry -> entry.state.isListed())) {
+            unconfirmed.set(0, GossipLayout.BUCKETS);
+            context.timers()
+                    .at(nowNanos + GossipLayout.CATCH_UP_TIMEOUT, (_, _) -> unconfirmed.clear());
+        }
+    }
+
+    boolean isDone() {
+        return unconfirmed.isEmpty();
+    }
+
+    void heard(MemberEntry from, long nowNanos) {
+
+        lastHeard = from;
+        if (waiting) {
+            waiting = false;
+            compare(from, GossipLayout.CATCH_UP_PAUSE, nowNanos);
+        }
+    }
+
+    void matched(int bucket) {
+        unconfirmed.clear(bucket);
+    }
+
+    private void compare(MemberEntry peer, long pause, long nowNanos) {
+        antiEntropy.requestNameBuckets(peer, nowNanos);
+        context.timers()
+                .at(
+                        nowNanos + pause,
+                        (now, _) -> {
+                            if (!isDone() && lastHeard != null) {
+                                compare(lastHeard, 2 * pause, now);
+                            }
+                        });
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.node;
+
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// An optional protocol feature that a node advertises in its record. Bit numbers are part of the
+/// protocol: append only.
+public enum Capability {
+    /// Accepts pushed name pages and forwards them.
+    NAME_PUSH(0);
+
+    private final int bit;
+
+    Capability(int bit) {
+        this.bit = bit;
+    }
+
+    /// Bit `n` is bit `n % 8` of byte `n / 8`.
+    static byte[] encode(Set<Capability> capabilities) {
+        BitSet bits = new BitSet();
+        capabilities.forEach(each -> bits.set(each.bit));
+        return bits.toByteArray();
+    }
+
+    /// Accepts any length and ignores unknown bits.
+    static Set<Capability> decode(byte[] bytes) {
+        BitSet bits = BitSet.valueOf(bytes);
+        Set<Capability> known = EnumSet.allOf(Capability.class);
+        known.removeIf(each -> !bits.get(each.bit));
+        return known;
+    }
+}
