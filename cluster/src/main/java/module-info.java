@@ -8,6 +8,7 @@ module warren.cluster {
     requires warren.wireguard;
 
     exports warren.cluster.node;
+    exports warren.cluster.network;
     exports warren.cluster.probe;
     exports warren.cluster.secret;
     exports warren.cluster.join;

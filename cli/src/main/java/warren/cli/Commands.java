@@ -35,6 +35,7 @@ final class Commands {
                     AttachCommand.VERB,
                     DetachCommand.VERB,
                     DockerCommand.VERB,
+                    NetworkCommand.VERB,
                     CniCommand.VERB,
                     AgentCommand.VERB,
                     WireguardCommand.VERB,

@@ -118,6 +118,20 @@ public final class ControlClient {
         return Message.read(DockerNetwork.class, http.post(path, new byte[0], PATIENT));
     }
 
+    public NetworkReport networks() throws IOException {
+        return Message.read(NetworkReport.class, http.get("/v1/networks", QUICK));
+    }
+
+    public NetworkReport createNetwork(NetworkRequest request) throws IOException {
+        return Message.read(
+                NetworkReport.class, http.post("/v1/networks/create", request.json(), PATIENT));
+    }
+
+    public NetworkReport removeNetwork(NetworkRequest request) throws IOException {
+        return Message.read(
+                NetworkReport.class, http.post("/v1/networks/remove", request.json(), PATIENT));
+    }
+
     public CniSetup cni(boolean enabled) throws IOException {
         String path = enabled ? "/v1/cni/enable" : "/v1/cni/disable";
         return Message.read(CniSetup.class, http.post(path, new byte[0], PATIENT));

@@ -48,7 +48,8 @@ final class ArchitectureTest {
             cluster.probe may use node
             cluster.store may use node secret
             cluster.address may use node store
-            cluster.gossip may use node secret join
+            cluster.network may use node store
+            cluster.gossip may use node secret join network
             agent.loop may use
             agent.store may use
             agent.config may use
@@ -66,7 +67,8 @@ final class ArchitectureTest {
             agent.why may use config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
             agent.cni may use api store kernel container tunnel names reconcile
-            agent.engine may use api loop store host kernel firewall container names reconcile""";
+            agent.network may use api host container member engine
+            agent.engine may use api member loop store host kernel firewall container names reconcile""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

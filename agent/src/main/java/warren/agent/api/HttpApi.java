@@ -17,6 +17,7 @@ import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
+import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Problem;
 import warren.control.RefusedException;
@@ -66,6 +67,13 @@ public final class HttpApi implements AutoCloseable {
                 .post("/v1/detach", answer(DetachRequest.class, it -> agent.node().detach(it)))
                 .post("/v1/docker/enable", answer(() -> agent.node().docker(true)))
                 .post("/v1/docker/disable", answer(() -> agent.node().docker(false)))
+                .get("/v1/networks", answer(() -> agent.node().networks().list()))
+                .post(
+                        "/v1/networks/create",
+                        answer(NetworkRequest.class, it -> agent.node().networks().create(it)))
+                .post(
+                        "/v1/networks/remove",
+                        answer(NetworkRequest.class, it -> agent.node().networks().remove(it)))
                 .post("/v1/cni", this::cni)
                 .post("/v1/cni/enable", answer(() -> agent.node().cni(true)))
                 .post("/v1/cni/disable", answer(() -> agent.node().cni(false)))

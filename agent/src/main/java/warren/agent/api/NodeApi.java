@@ -66,4 +66,6 @@ public interface NodeApi {
 
     /// Gives the runtimes that use CNI the network, or takes it back.
     CniSetup cni(boolean enabled) throws IOException;
+
+    NetworkApi networks();
 }

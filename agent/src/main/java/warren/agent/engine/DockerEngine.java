@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.host.Host;
 import warren.agent.loop.Loop;
+import warren.agent.member.NetworkReplica;
 import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
@@ -63,6 +65,7 @@ public final class DockerEngine implements AutoCloseable {
             NodeFiles files,
             ClusterDescriptor cluster,
             Attachments attachments,
+            NetworkReplica replica,
             @Nullable Path apiSocket) {
         this.host = host;
         this.socket = socket;
@@ -70,7 +73,7 @@ public final class DockerEngine implements AutoCloseable {
         this.cluster = cluster;
         this.attachments = attachments;
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
-        this.networks = new DockerNetworks(docker, cluster);
+        this.networks = new DockerNetworks(docker, cluster, replica);
         this.plugin = new DockerPlugin(attachments, cluster);
     }
 
@@ -110,6 +113,26 @@ public final class DockerEngine implements AutoCloseable {
         tell(DockerWatch::networksChanged);
     }
 
+    /// Reconciles the networks before it returns, if Docker is enabled.
+    public void reconcileNow() throws IOException {
+        locked(
+                () -> {
+                    if (server != null) {
+                        networks.reconcile();
+                    }
+                });
+    }
+
+    /// Empty unless Docker is enabled.
+    public List<LocalNetwork> localNetworks() throws IOException {
+        return watching == null ? List.of() : networks.list();
+    }
+
+    /// By network name. Empty unless Docker is enabled.
+    public Map<String, String> networkProblems() {
+        return watching == null ? Map.of() : networks.problems();
+    }
+
     private void tell(Consumer<DockerWatch> message) {
         Watching now = watching;
         if (now != null) {
@@ -131,7 +154,7 @@ public final class DockerEngine implements AutoCloseable {
         }
         try {
             if (server != null && files.isDockerEnabled()) {
-                networks.reconcile();
+                networks.reconcileOrFail();
             }
             return true;
         } finally {

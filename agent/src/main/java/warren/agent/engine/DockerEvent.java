@@ -15,7 +15,7 @@ record DockerEvent(String action, String container, String network) {
     static final String FILTER =
             """
     {"type":["container","network"],\
-    "event":["start","rename","health_status","connect","disconnect","destroy"]}""";
+    "event":["create","start","rename","health_status","connect","disconnect","destroy"]}""";
 
     /// Reads one event without reading ahead. Skips a container's attributes, which include its
     /// image's labels and can have any name and size.

@@ -2,8 +2,12 @@
 package warren.agent.engine;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
+import warren.agent.member.NetworkReplica;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.Problem;
 import warren.control.RefusedException;
@@ -16,16 +20,53 @@ final class DockerNetworks {
 
     private final DockerApi docker;
     private final ClusterDescriptor cluster;
+    private final NetworkReplica replica;
+    private final NamedDockerNetworks named;
+    private volatile Map<String, String> problems = Map.of();
 
-    DockerNetworks(DockerApi docker, ClusterDescriptor cluster) {
+    DockerNetworks(DockerApi docker, ClusterDescriptor cluster, NetworkReplica replica) {
         this.docker = docker;
         this.cluster = cluster;
+        this.replica = replica;
+        this.named = new NamedDockerNetworks(docker, cluster.network());
     }
 
-    /// Creates missing networks. Called by `warren docker enable`, and on the Docker loop after
-    /// each
-    /// connect, resync, network removal and [DockerEngine#wake].
+    /// What the last [#reconcile] left undone, by network name. Any thread.
+    Map<String, String> problems() {
+        return problems;
+    }
+
+    /// Any thread.
+    List<LocalNetwork> list() throws IOException {
+        return named.list();
+    }
+
+    /// Creates the default network and the named ones, and removes obsolete ones. A named network
+    /// that Docker refuses is only recorded in [#problems].
     void reconcile() throws IOException {
+        Map<String, String> found = new TreeMap<>();
+        try {
+            NamedDockerNetworks.Outcome outcome = named.reconcile(replica.table());
+            found.putAll(outcome.problems());
+            replica.reserve(outcome.reserved());
+            reconcileDefault();
+        } catch (IOException e) {
+            found.put(NAME, String.valueOf(e.getMessage()));
+            throw e;
+        } finally {
+            problems = Collections.unmodifiableMap(found);
+        }
+    }
+
+    /// Like [#reconcile], but throws on any problem, so that the Docker loop tries again.
+    void reconcileOrFail() throws IOException {
+        reconcile();
+        if (!problems.isEmpty()) {
+            throw new IOException(String.join("; ", problems.values()));
+        }
+    }
+
+    private void reconcileDefault() throws IOException {
         DockerApi.Answer present = network();
         if (present.isDone() && !subnet(present).equals(cluster.network().toString())) {
             remove(NAME); // left over from another cluster
@@ -48,6 +89,7 @@ final class DockerNetworks {
         for (String network : ours) {
             remove(network);
         }
+        replica.reserve(0);
     }
 
     /// What Docker says of the network; not done where there is none.

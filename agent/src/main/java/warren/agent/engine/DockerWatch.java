@@ -91,7 +91,9 @@ final class DockerWatch implements Loop.Duty, Closeable {
     }
 
     private void apply(DockerEvent event) {
-        if (!event.container().isEmpty()) {
+        if (event.action().equals("create")) {
+            networksDue |= event.container().isEmpty();
+        } else if (!event.container().isEmpty()) {
             inventory.apply(event);
         } else if (event.action().equals("destroy")) {
             networksDue = true;

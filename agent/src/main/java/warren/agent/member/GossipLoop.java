@@ -63,6 +63,7 @@ public final class GossipLoop {
     private final Gossip gossip;
     private final Ledger ledger;
     private final NameCache nameCache;
+    private final NetworkReplica networks;
     private final Clones clones = new Clones();
     private final MemberLog told = new MemberLog();
     private @Nullable GossipSocket socket;
@@ -104,6 +105,7 @@ public final class GossipLoop {
                         host.judge(node.cluster().id()));
         this.ledger = new Ledger(node, files, gossip);
         this.nameCache = new NameCache(files, gossip);
+        this.networks = new NetworkReplica(host, loop, gossip, files);
     }
 
     /// Starts the loop. When this returns, the view contains every node known from disk: with an
@@ -115,6 +117,7 @@ public final class GossipLoop {
         updateStanding();
         gossip.restore(node.others(), host.nanoTime());
         view = new MembersView(ledger.own(), gossip.members());
+        networks.restore();
         nameCache.restore();
         names = Map.copyOf(gossip.names());
         namesCurrent = gossip.areNamesCurrent();
@@ -132,6 +135,7 @@ public final class GossipLoop {
             loop.run(
                     () -> {
                         nameCache.save();
+                        networks.saveIfChanged();
                         ledger.saveRecords();
                         closeSocket();
                     },
@@ -181,6 +185,10 @@ public final class GossipLoop {
     /// after eight seconds if none answers. Read it before [#names].
     public boolean areNamesCurrent() {
         return namesCurrent;
+    }
+
+    public NetworkReplica networks() {
+        return networks;
     }
 
     /// Nodes whose identity two machines use. May include this node.
@@ -332,6 +340,7 @@ public final class GossipLoop {
         }
         viewNames();
         nameCache.saveIfDue(nowNanos);
+        networks.saveIfChanged();
         if (ledger.isDue(nowNanos)) {
             saveLate();
         }
@@ -379,6 +388,7 @@ public final class GossipLoop {
             loop.offer(
                     () -> {
                         gossip.onDatagram(from, payload, host.nanoTime());
+                        networks.refresh();
                         if (!namesCurrent) {
                             viewNames();
                         }

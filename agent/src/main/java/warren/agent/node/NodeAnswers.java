@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.util.List;
+import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
 import warren.agent.report.AddressTable;
 import warren.agent.report.NamedNodes;
@@ -156,5 +157,10 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public Token token() throws IOException {
         return new Token(parts.desk.token().encode());
+    }
+
+    @Override
+    public NetworkApi networks() {
+        return parts.networks;
     }
 }

@@ -54,6 +54,7 @@ final class NodeHealth {
         }
         problems.addAll(parts.names.problems());
         problems.addAll(parts.tunnel.disputes());
+        problems.addAll(parts.networks.problems());
         problems.addAll(Mistaken.doubled(parts.gossip.view()));
         problems.addAll(clones());
         problems.addAll(parts.rejoiner.problems(apart));

@@ -17,6 +17,7 @@ import warren.agent.member.JoinDialer;
 import warren.agent.member.MemberListener;
 import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
+import warren.agent.network.NamedNetworks;
 import warren.agent.path.Paths;
 import warren.agent.probe.Prober;
 import warren.agent.reconcile.Attachments;
@@ -55,6 +56,7 @@ final class NodeParts {
     final Reconciler reconciler;
     final Attachments attachments;
     final DockerEngine docker;
+    final NamedNetworks networks;
     final CniEngine cni;
     final ClockWatch clock;
     final Rejoiner rejoiner;
@@ -134,7 +136,12 @@ final class NodeParts {
                         files,
                         node.cluster(),
                         attachments,
+                        gossip.networks(),
                         config.services().dockerSocket());
+        gossip.networks().onChange(docker::wake);
+        this.networks =
+                new NamedNetworks(
+                        host, node.cluster().network(), gossip, docker, reconciler::attached);
         this.cni = new CniEngine(files, node.cluster(), attachments);
         this.clock = new ClockWatch(host, files, gossip, this::useTunnelKey);
         Rejoiner back = new Rejoiner(host, node, gossip, this::welcome);

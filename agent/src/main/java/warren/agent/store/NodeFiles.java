@@ -9,6 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.network.NetworkCodec;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
@@ -36,6 +39,7 @@ import warren.net.PublicKey;
 /// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
+/// | `networks`        | the named networks                          | gossip loop             |
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
 /// | `containers.json` | the attached containers                     | reconcile loop          |
@@ -49,6 +53,7 @@ public final class NodeFiles {
     private static final String SETTINGS = "node.json";
     private static final String RECORDS = "records";
     private static final String NAMES = "names";
+    private static final String NETWORKS = "networks";
     private static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     private static final String CONTAINERS = "containers.json";
@@ -153,6 +158,16 @@ public final class NodeFiles {
         directory.write(NAMES, NamesFile.encode(pages));
     }
 
+    /// @throws IllegalArgumentException if the file is damaged
+    public List<NetworkEntry> networks() throws IOException {
+        byte[] file = directory.read(NETWORKS);
+        return file == null ? List.of() : NetworkCodec.parseFile(file);
+    }
+
+    public void saveNetworks(NetworkTable table) throws IOException {
+        directory.write(NETWORKS, NetworkCodec.toFile(table));
+    }
+
     /// The owner of each disputed WireGuard key.
     public Map<PublicKey, NodeId> keyOwners() throws IOException {
         byte[] file = directory.read(KEY_OWNERS);
@@ -190,6 +205,7 @@ public final class NodeFiles {
                         SETTINGS,
                         ADDRESSES,
                         NAMES,
+                        NETWORKS,
                         KEY_OWNERS,
                         CONTAINERS,
                         INTERFACE,

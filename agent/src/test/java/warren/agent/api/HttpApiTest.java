@@ -299,6 +299,11 @@ class HttpApiTest {
         }
 
         @Override
+        public NetworkApi networks() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CniSetup cni(boolean enabled) {
             return new CniSetup(enabled ? "enabled" : "disabled", "f", List.of("portmap"));
         }

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinStep;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -239,6 +241,22 @@ public final class Gossip {
     /// to find out.
     public Map<NodeId, List<NamedAddress>> names() {
         return parts.names.all();
+    }
+
+    /// The named networks. [#onDatagram] may replace the table, and emits no event for that.
+    public NetworkTable networks() {
+        return parts.networks.table();
+    }
+
+    public void restoreNetworks(List<NetworkEntry> saved, long nowNanos) {
+        timers.begin(nowNanos);
+        parts.networks.restore(saved, nowNanos);
+    }
+
+    /// Merges an entry into [#networks] and spreads it.
+    public void publishNetwork(NetworkEntry entry, long nowNanos) {
+        timers.begin(nowNanos);
+        parts.networks.onEntries(null, List.of(entry), nowNanos);
     }
 
     /// @param from the source address: a node address, which the tunnel vouches for

@@ -4,6 +4,8 @@ package warren.cluster.gossip;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.network.NetworkCodec;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;
@@ -58,6 +60,11 @@ sealed interface GossipDatagram {
 
     /// New pages that the receiver forwards, after the record they depend on.
     record NamePush(List<GossipUpdate> updates) implements GossipDatagram {}
+
+    @SuppressWarnings("ArrayRecordComponent") // compared bucket by bucket, never as a record
+    record NetworkDigest(boolean reply, int[] buckets) implements GossipDatagram {}
+
+    record NetworkEntries(List<NetworkEntry> entries) implements GossipDatagram {}
 
     /// A page of a node's names.
     record PageId(NodeId node, int page) {}
@@ -121,6 +128,10 @@ sealed interface GossipDatagram {
                     case GossipLayout.NAME_OFFERS -> new NameOffers(GossipUpdate.read(in, from));
                     case GossipLayout.NAME_WANT -> new NameWant(pages(in));
                     case GossipLayout.NAME_PUSH -> new NamePush(GossipUpdate.read(in, from));
+                    case GossipLayout.NETWORK_DIGEST ->
+                            new NetworkDigest(
+                                    in.u8() != 0, buckets(in, GossipLayout.NETWORK_BUCKETS));
+                    case GossipLayout.NETWORK_ENTRIES -> new NetworkEntries(NetworkCodec.read(in));
                     default -> Malformed.UNKNOWN_TYPE;
                 };
         return in.failed() ? Malformed.BAD_BODY : datagram;
@@ -153,7 +164,11 @@ sealed interface GossipDatagram {
     }
 
     private static int[] buckets(WireReader in) {
-        int[] buckets = new int[GossipLayout.BUCKETS];
+        return buckets(in, GossipLayout.BUCKETS);
+    }
+
+    private static int[] buckets(WireReader in, int count) {
+        int[] buckets = new int[count];
         for (int i = 0; i < buckets.length; i++) {
             buckets[i] = in.u32();
         }

@@ -22,6 +22,8 @@ final class GossipLayout {
     static final int NAME_OFFERS = 10;
     static final int NAME_WANT = 11;
     static final int NAME_PUSH = 12;
+    static final int NETWORK_DIGEST = 13;
+    static final int NETWORK_ENTRIES = 14;
 
     static final int UPDATE_STATE = 1;
     static final int UPDATE_NODE = 2;
@@ -45,6 +47,7 @@ final class GossipLayout {
 
     static final int ROOT_LENGTH = 8;
     static final int BUCKETS = 256;
+    static final int NETWORK_BUCKETS = 16;
 
     /// Short enough for all buckets to fit one datagram.
     static final int BUCKET_LENGTH = 4;

@@ -36,6 +36,7 @@ final class GossipParts {
     final RollCalls rollCalls;
     final AntiEntropy antiEntropy;
     final NameExchange names;
+    final NetworkExchange networks;
     final Greeting greeting;
     final Recovery recovery;
     final Introductions introductions;
@@ -57,6 +58,7 @@ final class GossipParts {
         this.rollCalls = new RollCalls(context, table);
         this.antiEntropy = new AntiEntropy(context, table, rollCalls, watcher);
         this.names = new NameExchange(context, identity, judge, antiEntropy, watcher);
+        this.networks = new NetworkExchange(context);
         this.greeting = new Greeting(context, detector, antiEntropy);
         this.recovery = new Recovery(context, table);
         this.introductions = new Introductions(context, table, rollCalls);

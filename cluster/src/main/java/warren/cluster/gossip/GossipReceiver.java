@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.GossipDatagram.Header;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;
@@ -22,6 +23,7 @@ final class GossipReceiver {
     private final Recovery recovery;
     private final AntiEntropy antiEntropy;
     private final NameExchange names;
+    private final NetworkExchange networks;
     private final UpdateIntake updates;
     private final Map<GossipDrop, Long> drops = new EnumMap<>(GossipDrop.class);
 
@@ -33,6 +35,7 @@ final class GossipReceiver {
         this.recovery = parts.recovery;
         this.antiEntropy = parts.antiEntropy;
         this.names = parts.names;
+        this.networks = parts.networks;
         this.updates = updates;
     }
 
@@ -85,6 +88,7 @@ final class GossipReceiver {
         }
         boolean estranged = heard(from, header, nowNanos);
         names.heard(from, nowNanos);
+        networks.heard(from, nowNanos);
         GossipDatagram datagram = GossipDatagram.parse(header.type(), in, from.id);
         GossipDrop drop = dispatch(from, header.number(), datagram, nowNanos);
         if (drop != null) {
@@ -163,6 +167,10 @@ final class GossipReceiver {
                     names.onWant(from, pages, nowNanos);
             case GossipDatagram.NamePush(List<GossipUpdate> pushed) ->
                     updates.applyPushed(from, pushed, nowNanos);
+            case GossipDatagram.NetworkDigest(boolean reply, int[] buckets) ->
+                    networks.onDigest(from, reply, buckets, nowNanos);
+            case GossipDatagram.NetworkEntries(List<NetworkEntry> entries) ->
+                    networks.onEntries(from, entries, nowNanos);
             case GossipDatagram.Malformed malformed -> {
                 return switch (malformed) {
                     case UNKNOWN_TYPE -> GossipDrop.UNKNOWN_TYPE;

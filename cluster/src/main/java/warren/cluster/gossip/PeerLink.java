@@ -22,6 +22,9 @@ final class PeerLink {
     /// The tag of the newest secret that its last datagram named; 0 if there was none.
     int newest;
 
+    /// The sequence number of its record when we last compared networks on hearing it.
+    long networksComparedAt;
+
     /// When we last told it how we see it.
     private long toldNanos;
 
@@ -36,7 +39,7 @@ final class PeerLink {
     private final Allowance budget =
             new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
-    /// Limits the names we push to it. Separate, so that churn does not starve anti-entropy.
+    /// Limits the changes we push to it. Separate, so that churn does not starve anti-entropy.
     final Allowance pushes = new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
     /// Limits the signatures we verify because of its updates.

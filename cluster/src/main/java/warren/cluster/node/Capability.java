@@ -9,7 +9,9 @@ import java.util.Set;
 /// protocol: append only.
 public enum Capability {
     /// Accepts pushed name pages and forwards them.
-    NAME_PUSH(0);
+    NAME_PUSH(0),
+    /// Replicates the table of named networks.
+    NETWORKS(1);
 
     private final int bit;
 

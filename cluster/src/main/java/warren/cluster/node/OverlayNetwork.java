@@ -110,6 +110,17 @@ public record OverlayNetwork(IpPrefix prefix) {
         return new ContainerNetwork(this, 1 + (int) (distance >> bits));
     }
 
+    /// The number of the isolated network with exactly this CIDR text; 0 if there is none.
+    public int isolatedNumber(String cidr) {
+        try {
+            IpPrefix subnet = IpPrefix.parseExact(cidr);
+            ContainerNetwork network = around(subnet.address());
+            return network.prefix().equals(subnet) ? network.number() : 0;
+        } catch (IllegalArgumentException _) {
+            return 0;
+        }
+    }
+
     /// Which networks there are, for people.
     public String networks() {
         IpPrefix all = separate();

@@ -11,6 +11,9 @@ import warren.cluster.address.AddressPlan;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinMessage;
 import warren.cluster.join.JoinToken;
+import warren.cluster.network.NetworkCodec;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
@@ -21,6 +24,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.NodeRecordCodec;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.store.StateFiles;
@@ -65,6 +69,16 @@ final class ClusterFuzzTest {
             if (!Arrays.equals(again, names, again.length - 64, bytes, names, bytes.length - 64)) {
                 throw new AssertionError("a page that is not written again the same way");
             }
+        }
+    }
+
+    @FuzzTest
+    void networkEntries(byte[] bytes) {
+        List<NetworkEntry> entries = NetworkCodec.read(new WireReader(bytes));
+        byte[] file = NetworkCodec.toFile(NetworkTable.EMPTY.merge(entries));
+        if (!NetworkCodec.parseFile(file)
+                .equals(NetworkTable.EMPTY.merge(entries.reversed()).entries())) {
+            throw new AssertionError("the saved table depends on the order of its entries");
         }
     }
 

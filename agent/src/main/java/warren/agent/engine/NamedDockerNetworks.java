@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.engine;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.OverlayNetwork;
+
+/// Makes Docker's networks match the network table. It removes only networks that it created, and
+/// only if the table contradicts them. Called under [DockerEngine]'s lock.
+final class NamedDockerNetworks {
+    /// @param problems by network name
+    /// @param reserved the subnets that Docker has outside the table, see [Reservation#subnets]
+    record Outcome(Map<String, String> problems, long reserved) {}
+
+    private final DockerApi docker;
+    private final OverlayNetwork overlay;
+
+    NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
+        this.docker = docker;
+        this.overlay = overlay;
+    }
+
+    /// The networks of all drivers.
+    List<LocalNetwork> list() throws IOException {
+        DockerApi.Answer all = docker.ask("GET", "/networks", "");
+        if (!all.isDone()) {
+            throw new IOException("cannot list Docker's networks: " + all.message());
+        }
+        return all.body().valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
+    }
+
+    /// A problem with one network does not hold up the others.
+    Outcome reconcile(NetworkTable table) throws IOException {
+        List<Definition> wanted =
+                table.definitions().stream().filter(it -> table.conflict(it) == null).toList();
+        Map<String, String> problems = new TreeMap<>();
+        List<LocalNetwork> remaining = new ArrayList<>();
+        long reserved = 0;
+        for (LocalNetwork local : list()) {
+            boolean isWanted = wanted.stream().anyMatch(local::matches);
+            if (!isWanted && local.managed() && table.get(local.name()) != null) {
+                DockerApi.Answer removed = docker.ask("DELETE", "/networks/" + local.id(), "");
+                if (removed.isDone() || removed.status() == 404) {
+                    continue;
+                }
+                problems.put(
+                        local.name(),
+                        "cannot remove the obsolete Docker network %s (%s); stop or disconnect its containers"
+                                .formatted(local.name(), removed.message()));
+            }
+            remaining.add(local);
+            if (!isWanted && local.subnet() != 0) {
+                reserved |= Reservation.bit(local.subnet());
+            }
+        }
+        for (Definition network : wanted) {
+            String problem = collision(network, remaining);
+            if (problem == null && remaining.stream().noneMatch(it -> it.matches(network))) {
+                problem = create(network);
+            }
+            if (problem != null) {
+                problems.putIfAbsent(network.name(), problem);
+            }
+        }
+        return new Outcome(Collections.unmodifiableMap(problems), reserved);
+    }
+
+    private @Nullable String collision(Definition network, List<LocalNetwork> present) {
+        for (LocalNetwork local : present) {
+            if (local.name().equals(network.name())) {
+                if (!local.matches(network)) {
+                    return "Docker has a different network named %1$s; remove it with: docker network rm %1$s"
+                            .formatted(local.name());
+                }
+            } else if (local.subnet() == network.subnet()) {
+                return "network %s is not isolated from the Docker network %s, which also uses %s; remove one of them"
+                        .formatted(network.name(), local.name(), network.prefix(overlay));
+            }
+        }
+        return null;
+    }
+
+    /// @return the problem; null on success
+    private @Nullable String create(Definition network) throws IOException {
+        ObjectNode request = JsonMapper.shared().createObjectNode();
+        request.put("Name", network.name()).put("Driver", DockerEngine.NAME);
+        request.put("Internal", network.internal());
+        request.put("CheckDuplicate", true); // before Docker 25, names need not be unique
+        request.putObject("Labels").put(LocalNetwork.LABEL, "true");
+        ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
+        ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
+        DockerApi.Answer created = docker.ask("POST", "/networks/create", request.toString());
+        return created.isDone()
+                ? null
+                : "cannot create the Docker network " + network.name() + ": " + created.message();
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import warren.agent.host.Host;
+import warren.agent.loop.Loop;
+import warren.agent.store.NodeFiles;
+import warren.cluster.gossip.Gossip;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkEntry.Tombstone;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.NodeId;
+
+/// This node's copy of the network table, in gossip and on disk. Public methods may be called from
+/// any thread; the others run on the gossip loop.
+@SuppressWarnings("ReferenceEquality") // a table is replaced when it changes
+public final class NetworkReplica {
+    private static final Logger LOG = System.getLogger(NetworkReplica.class.getName());
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final Host host;
+    private final Loop loop;
+    private final Gossip gossip;
+    private final NodeFiles files;
+    private NetworkTable saved = NetworkTable.EMPTY;
+    private volatile NetworkTable table = NetworkTable.EMPTY;
+    private volatile Runnable listener = () -> {};
+
+    NetworkReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
+        this.host = host;
+        this.loop = loop;
+        this.gossip = gossip;
+        this.files = files;
+    }
+
+    public NetworkTable table() {
+        return table;
+    }
+
+    /// @param changed runs on the gossip loop and must not block
+    public void onChange(Runnable changed) {
+        listener = changed;
+    }
+
+    /// Saves a definition, then spreads it.
+    public void define(String name, int subnet, boolean internal) throws IOException {
+        loop.run(() -> write(new Definition(name, version(name), subnet, internal)), TIMEOUT);
+    }
+
+    public void remove(String name) throws IOException {
+        loop.run(() -> write(new Tombstone(name, version(name))), TIMEOUT);
+    }
+
+    /// Publishes this node's [Reservation] soon, if it has changed.
+    public void reserve(long subnets) {
+        loop.offer(
+                () -> {
+                    NodeId self = gossip.own().id();
+                    if (table.reservedBy(self) != subnets) {
+                        write(new Reservation(self, version(Reservation.key(self)), subnets));
+                    }
+                });
+    }
+
+    /// A damaged file does not stop the node: peers have copies, and Docker keeps its networks.
+    void restore() {
+        try {
+            gossip.restoreNetworks(files.networks(), host.nanoTime());
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(Level.WARNING, "saved networks ignored reason={0}", e.getMessage());
+        }
+        saved = gossip.networks();
+        table = saved;
+    }
+
+    /// Publishes what gossip has learned to other threads.
+    void refresh() {
+        if (table != gossip.networks()) {
+            table = gossip.networks();
+            listener.run();
+        }
+    }
+
+    /// After a failure, `status` reports the state directory and the next call tries again.
+    void saveIfChanged() {
+        if (saved == table) {
+            return;
+        }
+        try {
+            files.saveNetworks(table);
+            saved = table;
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "networks not saved reason={0}", e.getMessage());
+        }
+    }
+
+    private long version(String key) {
+        return table.nextVersion(key, host.instant().toEpochMilli());
+    }
+
+    private void write(NetworkEntry entry) throws IOException {
+        NetworkTable next = table.merge(List.of(entry));
+        if (!entry.equals(next.get(entry.key()))) {
+            throw new IOException(
+                    "cannot change "
+                            + entry.key()
+                            + ": the network table has entries dated in the future");
+        }
+        files.saveNetworks(next);
+        gossip.publishNetwork(entry, host.nanoTime());
+        saved = gossip.networks();
+        refresh();
+    }
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.api.NetworkApi;
+import warren.control.AttachRequest;
+import warren.control.DetachRequest;
+import warren.control.NetworkReport;
+import warren.control.NetworkRequest;
+import warren.control.RefusedException;
+
+/// Named networks with whole agents in memory, without Docker.
+final class NamedNetworksTest {
+    private static final String SUBNET = "10.100.200.0/24";
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+
+    @BeforeEach
+    void start() throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        a = agents.init("a");
+        b = agents.join("b", a);
+        agents.pass(Duration.ofSeconds(10));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        agents.close();
+    }
+
+    private static NetworkApi on(Agents.Agent agent) throws IOException {
+        return agent.daemon().node().networks();
+    }
+
+    private static void assertRefused(String reason, Executable call) {
+        String message = String.valueOf(assertThrows(RefusedException.class, call).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void reachesLaterMembersAndSurvivesARestartWithoutPeers() throws IOException {
+        NetworkReport created = on(a).create(new NetworkRequest("back", SUBNET, true));
+        Agents.Agent c = agents.join("c", b);
+        assertRefused("other options", () -> on(c).create(new NetworkRequest("back")));
+        assertEquals(created, on(c).create(new NetworkRequest("back", null, true)));
+        agents.divide();
+        b.restart();
+        assertEquals(created, on(b).list());
+    }
+
+    @Test
+    void aRestartedAgentResolvesPeerNamesWithoutHearingThem() throws IOException {
+        a.attach();
+        b.attach();
+        agents.pass(Duration.ofSeconds(1));
+        agents.divide();
+        b.restart();
+        agents.pass(Duration.ofMillis(100));
+        assertTrue(b.resolve("a").contains(a.container().toString()));
+    }
+
+    @Test
+    void bothSidesOfAPartitionPickTheSameSubnetForAName() throws IOException {
+        agents.divide();
+        assertEquals(
+                on(a).create(new NetworkRequest("back")), on(b).create(new NetworkRequest("back")));
+    }
+
+    @Test
+    void twoNamesOnOneSubnetAreReportedEverywhereUntilOneIsRemoved() throws IOException {
+        agents.divide();
+        on(a).create(new NetworkRequest("older", SUBNET, false));
+        agents.pass(Duration.ofSeconds(1));
+        on(b).create(new NetworkRequest("newer", SUBNET, false));
+        agents.unite();
+        agents.pass(Duration.ofSeconds(20));
+        for (Agents.Agent each : agents.all()) {
+            assertTrue(
+                    each.daemon()
+                            .status()
+                            .problems()
+                            .getFirst()
+                            .contains("newer is disabled because older"));
+        }
+        on(a).remove(new NetworkRequest("newer"));
+        agents.pass(Duration.ofSeconds(1));
+        assertEquals(List.of(), b.daemon().status().problems());
+    }
+
+    @Test
+    void removalWaitsForContainersOnAnyNode() throws IOException {
+        on(a).create(new NetworkRequest("back", SUBNET, false));
+        attachToSubnet();
+        for (Agents.Agent each : agents.all()) {
+            assertRefused("containers on b", () -> on(each).remove(new NetworkRequest("back")));
+        }
+        b.daemon().node().detach(new DetachRequest("db"));
+        agents.pass(Duration.ofSeconds(1));
+        on(a).remove(new NetworkRequest("back"));
+        agents.pass(Duration.ofSeconds(1));
+        assertEquals(List.of(), on(b).list().networks());
+    }
+
+    @Test
+    void picksEverySubnetOnceExceptThoseInUse() throws IOException {
+        attachToSubnet();
+        Set<String> used = new HashSet<>(Set.of(SUBNET));
+        for (int i = 0; i < 63; i++) {
+            assertTrue(
+                    used.add(
+                            on(a).create(new NetworkRequest("n" + i))
+                                    .networks()
+                                    .getFirst()
+                                    .subnet()));
+        }
+        assertRefused("all isolated subnets", () -> on(a).create(new NetworkRequest("last")));
+        assertRefused(
+                "containers on b", () -> on(a).create(new NetworkRequest("last", SUBNET, false)));
+    }
+
+    @Test
+    void refusesBadInput() {
+        for (String name : List.of("", "warren", "host", "../x", "a b", "x".repeat(64))) {
+            assertRefused("invalid or reserved", () -> on(a).create(new NetworkRequest(name)));
+        }
+        for (String subnet :
+                List.of(
+                        "",
+                        "x",
+                        "10.100.0.0/16",
+                        "10.100.1.0/24",
+                        "10.100.200.1/24",
+                        "10.100.200.0/25",
+                        "fd00::/64")) {
+            assertRefused(
+                    "no such isolated subnet",
+                    () -> on(a).create(new NetworkRequest("x", subnet, false)));
+        }
+        assertRefused("no network named", () -> on(a).remove(new NetworkRequest("x")));
+    }
+
+    private void attachToSubnet() throws IOException {
+        b.host().containers().add("/run/netns/db", 1);
+        b.daemon().node().attach(new AttachRequest("db", "/run/netns/db", SUBNET));
+        agents.pass(Duration.ofSeconds(1));
+    }
+}

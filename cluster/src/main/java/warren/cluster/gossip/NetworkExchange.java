@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.network.NetworkCodec;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.Capability;
+import warren.cluster.node.LabelledHash;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+
+/// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
+/// the
+/// ring, and digests repair losses. A node with an empty table starts no exchange. Confined to the
+/// gossip loop.
+///
+/// ```
+/// A -> B  NETWORK_DIGEST   a hash for each bucket
+/// A <- B  NETWORK_ENTRIES  my entries in the buckets that differ
+/// A <- B  NETWORK_DIGEST   marked as a reply, if any differ
+/// A -> B  NETWORK_ENTRIES  my entries in those buckets
+/// ```
+final class NetworkExchange {
+    private final GossipContext context;
+    private NetworkTable table = NetworkTable.EMPTY;
+    private int @Nullable [] digest;
+
+    NetworkExchange(GossipContext context) {
+        this.context = context;
+    }
+
+    NetworkTable table() {
+        return table;
+    }
+
+    void restore(List<NetworkEntry> saved, long nowNanos) {
+        merge(saved, nowNanos);
+    }
+
+    /// Merges entries and forwards those that are new.
+    ///
+    /// @param from null if this node wrote them
+    void onEntries(@Nullable MemberEntry from, List<NetworkEntry> entries, long nowNanos) {
+        List<NetworkEntry> news = entries.stream().filter(table::isNews).toList();
+        if (news.isEmpty()) {
+            return;
+        }
+        merge(news, nowNanos);
+        List<byte[]> kept =
+                news.stream()
+                        .filter(entry -> entry.equals(table.get(entry.key())))
+                        .map(NetworkCodec::encode)
+                        .toList();
+        for (MemberEntry peer : neighbours()) {
+            if (peer != from) {
+                context.sender().push(peer, GossipLayout.NETWORK_ENTRIES, kept, nowNanos);
+            }
+        }
+    }
+
+    /// Compares once for each record of a peer, so that it catches up as soon as it joins or
+    /// restarts.
+    void heard(MemberEntry from, long nowNanos) {
+        if (!table.isEmpty()
+                && isCapable(from)
+                && from.link().networksComparedAt != from.record.sequence()) {
+            from.link().networksComparedAt = from.record.sequence();
+            sendDigest(from, false, nowNanos);
+        }
+    }
+
+    void onDigest(MemberEntry from, boolean reply, int[] theirs, long nowNanos) {
+        int[] mine = digest();
+        if (Arrays.equals(mine, theirs)) {
+            return;
+        }
+        if (!reply) {
+            sendDigest(from, true, nowNanos);
+        }
+        List<byte[]> differing = new ArrayList<>();
+        for (NetworkEntry entry : table.entries()) {
+            if (mine[bucket(entry)] != theirs[bucket(entry)]) {
+                differing.add(NetworkCodec.encode(entry));
+            }
+        }
+        Collections.shuffle(differing, context.random()); // the budget may not cover them all
+        context.sender().sendUpdates(from, GossipLayout.NETWORK_ENTRIES, differing, nowNanos);
+    }
+
+    private void merge(List<NetworkEntry> entries, long nowNanos) {
+        if (table.isEmpty() && !entries.isEmpty()) {
+            scheduleSync(nowNanos);
+        }
+        table = table.merge(entries);
+        digest = null;
+    }
+
+    private void scheduleSync(long nowNanos) {
+        context.timers()
+                .at(
+                        nowNanos + GossipLayout.SYNC_INTERVAL,
+                        (now, _) -> {
+                            Roster.some(1, neighbours(), null, context.random())
+                                    .forEach(peer -> sendDigest(peer, false, now));
+                            scheduleSync(now);
+                        });
+    }
+
+    /// The ring, with random capable nodes in place of those that would not forward.
+    private Set<MemberEntry> neighbours() {
+        Roster roster = context.roster();
+        Set<MemberEntry> peers = new LinkedHashSet<>(roster.ring());
+        if (peers.removeIf(peer -> !isCapable(peer))) {
+            List<MemberEntry> others =
+                    roster.all().stream()
+                            .filter(
+                                    peer ->
+                                            peer.isPresent()
+                                                    && isCapable(peer)
+                                                    && !peers.contains(peer))
+                            .toList();
+            peers.addAll(
+                    Roster.some(
+                            roster.ring().size() - peers.size(), others, null, context.random()));
+        }
+        // Greeting decides which side starts the handshake with a peer that has not been heard.
+        peers.removeIf(peer -> peer.isNew && peer.link().newest == 0);
+        return peers;
+    }
+
+    private void sendDigest(MemberEntry to, boolean reply, long nowNanos) {
+        if (to.link().spend(nowNanos)) {
+            WireWriter body = new WireWriter().u8(reply ? 1 : 0);
+            Arrays.stream(digest()).forEach(body::u32);
+            context.sender().send(to, GossipLayout.NETWORK_DIGEST, 0, body);
+        }
+    }
+
+    private int[] digest() {
+        int[] sums = digest;
+        if (sums == null) {
+            sums = new int[GossipLayout.NETWORK_BUCKETS];
+            for (NetworkEntry entry : table.entries()) {
+                sums[bucket(entry)] +=
+                        new WireReader(
+                                        LabelledHash.of(
+                                                4,
+                                                "warren network entry",
+                                                NetworkCodec.encode(entry)))
+                                .u32();
+            }
+            digest = sums;
+        }
+        return sums;
+    }
+
+    private static int bucket(NetworkEntry entry) {
+        return entry.key().chars().sum() % GossipLayout.NETWORK_BUCKETS;
+    }
+
+    private static boolean isCapable(MemberEntry peer) {
+        return peer.record.supports(Capability.NETWORKS);
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.network;
+
+import java.util.Set;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpPrefix;
+
+/// One last-writer-wins register of the [NetworkTable]. Immutable.
+public sealed interface NetworkEntry {
+    /// Isolated subnets are numbered from 1 to this.
+    int SUBNETS = 64;
+
+    /// A network's name, or `@` and a node id.
+    String key();
+
+    /// The writer's clock in milliseconds, raised above the version that it replaces.
+    long version();
+
+    /// A named network.
+    ///
+    /// @param subnet the number of its isolated subnet
+    /// @param internal whether Docker gives its containers no external access
+    record Definition(String name, long version, int subnet, boolean internal)
+            implements NetworkEntry {
+        public Definition {
+            if (!isName(name) || subnet < 1 || subnet > SUBNETS) {
+                throw new IllegalArgumentException(
+                        "invalid network " + name + " on subnet " + subnet);
+            }
+        }
+
+        @Override
+        public String key() {
+            return name;
+        }
+
+        public IpPrefix prefix(OverlayNetwork overlay) {
+            return new ContainerNetwork(overlay, subnet).prefix();
+        }
+    }
+
+    /// A removed network.
+    record Tombstone(String key, long version) implements NetworkEntry {}
+
+    /// The subnets of the Docker networks that were created manually on a node.
+    ///
+    /// @param subnets a set of [#bit] values
+    record Reservation(NodeId node, long version, long subnets) implements NetworkEntry {
+        public static long bit(int subnet) {
+            return 1L << (subnet - 1);
+        }
+
+        public static String key(NodeId node) {
+            return "@" + node;
+        }
+
+        @Override
+        public String key() {
+            return key(node);
+        }
+    }
+
+    /// Whether Docker accepts this name, and neither Docker nor Warren reserves it.
+    static boolean isName(String name) {
+        return NodeContent.isName(name)
+                && !Set.of(
+                                "warren",
+                                "bridge",
+                                "host",
+                                "none",
+                                "default",
+                                "container",
+                                "ingress",
+                                "docker_gwbridge")
+                        .contains(name);
+    }
+}

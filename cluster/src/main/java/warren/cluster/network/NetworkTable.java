@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.network;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.node.LabelledHash;
+import warren.cluster.node.NodeId;
+
+/// The named networks of a cluster: a last-writer-wins map that any member may write. Immutable.
+public final class NetworkTable {
+    /// The most entries of each kind. The oldest are dropped first.
+    static final int MAX_PER_KIND = 2048;
+
+    /// A total order. With equal versions, a tombstone wins over a definition.
+    private static final Comparator<NetworkEntry> OLDEST_FIRST =
+            Comparator.comparingLong(NetworkEntry::version)
+                    .thenComparing(NetworkCodec::encode, Arrays::compareUnsigned);
+
+    public static final NetworkTable EMPTY = new NetworkTable(new TreeMap<>());
+
+    private final Map<String, NetworkEntry> entries;
+    private final Map<Integer, Definition> owners = new HashMap<>();
+
+    private NetworkTable(Map<String, NetworkEntry> sorted) {
+        this.entries = Collections.unmodifiableMap(sorted);
+        all(Definition.class)
+                .sorted(OLDEST_FIRST)
+                .forEach(it -> owners.putIfAbsent(it.subnet(), it));
+    }
+
+    /// Sorted by key.
+    public List<NetworkEntry> entries() {
+        return List.copyOf(entries.values());
+    }
+
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    public @Nullable NetworkEntry get(String key) {
+        return entries.get(key);
+    }
+
+    /// Sorted by name, including those in conflict.
+    public List<Definition> definitions() {
+        return all(Definition.class).toList();
+    }
+
+    /// The oldest network defined on a subnet; null if there is none.
+    public @Nullable Definition owner(int subnet) {
+        return owners.get(subnet);
+    }
+
+    /// The older network that has this one's subnet, which disables this one; null if there is
+    /// none.
+    public @Nullable Definition conflict(Definition network) {
+        Definition owner = owner(network.subnet());
+        return network.equals(owner) ? null : owner;
+    }
+
+    /// See [Reservation#subnets].
+    public long reservedBy(NodeId node) {
+        return get(Reservation.key(node)) instanceof Reservation it ? it.subnets() : 0;
+    }
+
+    /// The version for a new entry with this key. It saturates, so removal always remains possible.
+    public long nextVersion(String key, long nowMillis) {
+        NetworkEntry held = get(key);
+        return held == null
+                ? nowMillis
+                : Math.max(nowMillis, Math.min(held.version(), Long.MAX_VALUE - 1) + 1);
+    }
+
+    /// A subnet without a named network that is also `free`. The search starts at a hash of the
+    /// name,
+    /// so concurrent creations usually pick the same subnet for one name and different ones for
+    /// two.
+    public OptionalInt pick(String name, IntPredicate free) {
+        int start = LabelledHash.of(4, "warren network subnet", name.getBytes(US_ASCII))[0];
+        return IntStream.range(0, NetworkEntry.SUBNETS)
+                .map(i -> 1 + Math.floorMod(start + i, NetworkEntry.SUBNETS))
+                .filter(subnet -> owner(subnet) == null)
+                .filter(free)
+                .findFirst();
+    }
+
+    public boolean isNews(NetworkEntry entry) {
+        NetworkEntry held = get(entry.key());
+        return held == null || OLDEST_FIRST.compare(entry, held) > 0;
+    }
+
+    public NetworkTable merge(List<? extends NetworkEntry> others) {
+        Map<String, NetworkEntry> merged = new TreeMap<>(entries);
+        others.forEach(
+                entry -> merged.merge(entry.key(), entry, BinaryOperator.maxBy(OLDEST_FIRST)));
+        for (List<NetworkEntry> kind :
+                merged.values().stream()
+                        .collect(Collectors.groupingBy(Object::getClass))
+                        .values()) {
+            kind.stream()
+                    .sorted(OLDEST_FIRST.reversed())
+                    .skip(MAX_PER_KIND)
+                    .forEach(entry -> merged.remove(entry.key()));
+        }
+        return new NetworkTable(merged);
+    }
+
+    private <T extends NetworkEntry> Stream<T> all(Class<T> kind) {
+        return entries.values().stream().filter(kind::isInstance).map(kind::cast);
+    }
+}
