@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.ControlClient;
+
+final class NetworkCommandTest {
+    @TempDir Path directory;
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @Test
+    void listsNetworksAndNamesOutdatedNodes() throws IOException {
+        try (FakeAgent agent = new FakeAgent(directory.resolve("agent.sock"))) {
+            agent.answer(
+                    "/v1/networks",
+                    200,
+"""
+{"networks":[{"name":"back","subnet":"10.100.200.0/24","internal":true}],
+"outdated":[{"name":"old","id":"1"}]}""");
+            assertEquals(0, network("list"));
+        }
+        assertEquals(
+                "NAME  SUBNET           INTERNAL\nback  10.100.200.0/24  yes\n",
+                out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).endsWith("after an upgrade: old\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"create", "remove", "list x", "show", "remove x --internal"})
+    void rejectsWrongUsage(String line) {
+        assertEquals(2, network(line));
+    }
+
+    private int network(String line) {
+        return Commands.run(
+                new Console(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        () -> new ControlClient(directory.resolve("agent.sock"))),
+                ("network " + line).split(" "));
+    }
+}
