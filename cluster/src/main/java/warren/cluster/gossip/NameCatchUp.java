@@ -47,6 +47,10 @@ final class NameCatchUp {
     }
 
     private void compare(MemberEntry peer, long pause, long nowNanos) {
+        if (isDone()) { // no confirmation is needed, so equal names need no answer
+            antiEntropy.with(peer, nowNanos);
+            return;
+        }
         antiEntropy.requestNameBuckets(peer, nowNanos);
         context.timers()
                 .at(
