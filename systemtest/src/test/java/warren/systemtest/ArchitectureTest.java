@@ -58,10 +58,11 @@ final class ArchitectureTest {
             agent.path may use kernel
             agent.container may use kernel store
             agent.tunnel may use kernel path store
-            agent.host may use loop kernel firewall container tunnel
+            agent.dns may use kernel firewall container
+            agent.host may use dns loop kernel firewall container tunnel
             agent.probe may use loop host kernel firewall path
             agent.member may use loop store host
-            agent.names may use host kernel firewall container member
+            agent.names may use config dns host kernel container member
             agent.reconcile may use loop config store host kernel firewall path probe container tunnel member names
             agent.report may use store host path container tunnel member reconcile
             agent.why may use config loop host kernel firewall path container tunnel member reconcile report

@@ -11,6 +11,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +84,8 @@ final class NamesTest {
         awaitAddress("web.warren.internal", "10.100.0.2");
         awaitAddress("web", "10.100.0.2");
         awaitAddress("a", hostAddress(a));
-        String ipv6 = b.inContainer("db", "getent", "ahostsv6", "web").orFail().out();
+        String ipv6 =
+                b.inContainer("db", "getent", "ahostsv6", "web.warren.internal").orFail().out();
         b.assertReaches("db", ipv6.split(" ", 2)[0]);
         assertEquals("web.warren.internal", name("10.100.0.2"));
         assertNotEquals(0, lookUp("nobody.warren.internal").exit());
@@ -125,12 +127,51 @@ final class NamesTest {
         awaitAddress("example.com", OutsideResolver.ANSWER);
     }
 
+    @Test
+    void externalNamesResolveWhileTheAgentIsStopped() {
+        awaitAddress("web", "10.100.0.2");
+        b.stopAgent("TERM");
+        try {
+            assertTrue(lookUp("example.com").out().startsWith(OutsideResolver.ANSWER));
+        } finally {
+            b.startAgent();
+        }
+        awaitAddress("web", "10.100.0.2");
+    }
+
+    @Test
+    void programsOnTheHostResolveContainerNames() {
+        awaitAddress("web", "10.100.0.2");
+        for (String server : List.of("127.0.0.1:61053", "169.254.1.1")) {
+            assertTrue(
+                    b.machine()
+                            .sh("busybox nslookup -type=a web.warren.internal " + server)
+                            .contains("10.100.0.2"));
+        }
+    }
+
+    @Test
+    void doctorQueriesFromInsideTheContainers() {
+        assertTrue(b.warren("doctor").out().contains("every container resolves its own name"));
+        b.inContainer(
+                        "db",
+                        "nft",
+                        "table ip own { chain in { type filter hook input priority 0; tcp flags == syn reject with tcp reset; }; }")
+                .orFail();
+        Command.Result blocked = b.warren("doctor");
+        b.inContainer("db", "nft", "delete table ip own").orFail();
+        assertEquals(1, blocked.exit());
+        assertTrue(
+                blocked.out().contains("container db cannot resolve db.warren.internal over TCP"),
+                blocked.out());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
-                    udp dport 53 | getent hosts db | port 53 to 169.254.1.1
+                    udp dport 53 | nft flush ruleset; getent hosts db | port 53 to 169.254.1.1
                     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } | ip -6 neigh flush all; ping -c1 fe80::1%eth0 | allow ICMPv6
                     """)
     void aFirewallThatDropsQuestionsIsNamed(String dropped, String question, String advice) {

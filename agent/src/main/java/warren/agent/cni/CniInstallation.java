@@ -163,7 +163,11 @@ final class CniInstallation {
         ObjectNode configuration = JsonMapper.shared().createObjectNode();
         configuration.put("cniVersion", version(chained)).put("name", NAME);
         ArrayNode plugins = configuration.putArray("plugins");
-        plugins.addObject().put("type", NAME).putObject("capabilities").put("ips", true);
+        plugins.addObject()
+                .put("type", NAME)
+                .putObject("capabilities")
+                .put("ips", true)
+                .put("aliases", true);
         for (Chained next : chained) {
             ObjectNode plugin = plugins.addObject().put("type", next.plugin());
             plugin.putObject("capabilities").put(next.capability(), true);

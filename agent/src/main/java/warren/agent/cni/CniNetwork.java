@@ -13,7 +13,6 @@ import tools.jackson.databind.node.ObjectNode;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
-import warren.agent.container.ContainerNames;
 import warren.agent.reconcile.Attachments;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
@@ -75,8 +74,7 @@ public final class CniNetwork {
         IpAddress ipv6 = NodeAddress.container(cluster.id(), ipv4);
         try {
             ContainerLink link =
-                    attachments.plugIn(
-                            key, ContainerNames.of(wishes.title()), netns, call.ifname(), ipv4);
+                    attachments.plugIn(key, wishes.names(), netns, call.ifname(), ipv4);
             return CniResult.of(call, link, List.of(ipv4, ipv6));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());

@@ -3,9 +3,11 @@ package warren.agent.cni;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.cni.CniException.Code;
+import warren.agent.container.ContainerNames;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -15,8 +17,8 @@ import warren.net.IpPrefix;
 /// ([conventions](https://github.com/containernetworking/cni/blob/main/CONVENTIONS.md)).
 ///
 /// @param address one, or a separate network for any of its; null for any of the common network
-/// @param title what people call the container
-record CniWishes(@Nullable IpPrefix address, String title) {
+/// @param names its DNS names
+record CniWishes(@Nullable IpPrefix address, ContainerNames names) {
     /// @param overlay the cluster's
     static CniWishes of(CniCall call, OverlayNetwork overlay) throws CniException {
         JsonNode ipam = call.configuration().path("ipam");
@@ -26,10 +28,22 @@ record CniWishes(@Nullable IpPrefix address, String title) {
                     "not supported in the network configuration: ipam: " + ipam,
                     "remove it: the agent assigns addresses");
         }
+        return new CniWishes(wish(network(call, overlay), address(call)), names(call));
+    }
+
+    /// Podman passes aliases by network name (capability `aliases`), and nerdctl the host name.
+    private static ContainerNames names(CniCall call) throws CniException {
         String pod = call.argument("K8S_POD_NAME");
-        return new CniWishes(
-                wish(network(call, overlay), address(call)),
-                pod == null || pod.isEmpty() ? call.container() : pod);
+        String network = call.configuration().path("name").stringValue("");
+        JsonNode listed = call.configuration().at("/runtimeConfig/aliases").path(network);
+        List<String> aliases =
+                Stream.concat(
+                                listed.valueStream().map(alias -> alias.stringValue("")),
+                                Stream.ofNullable(call.argument("NERDCTL_CNI_DHCP_HOSTNAME")))
+                        .filter(alias -> !alias.isEmpty())
+                        .toList();
+        return ContainerNames.of(
+                pod == null || pod.isEmpty() ? call.container() : pod, aliases, network);
     }
 
     /// The network of the configuration: a separate one where it names a subnet.

@@ -78,7 +78,10 @@ final class Netavark {
         if (network.path("options").has(SUBNET)) {
             configuration.set(SUBNET, network.path("options").path(SUBNET));
         }
-        configuration.putObject("runtimeConfig").set("ips", options.path("static_ips"));
+        ObjectNode runtime = configuration.putObject("runtimeConfig");
+        runtime.set("ips", options.path("static_ips"));
+        runtime.putObject("aliases")
+                .set(network.path("name").asString(""), options.path("aliases"));
         CniAnswer answer = cni.apply(new CniCall(variables, configuration));
         if (answer.isDone()) {
             return answer;

@@ -12,7 +12,6 @@ import warren.net.IpPrefix;
 public final class Netfilter implements PacketFilter {
     private final NftTable table;
     private final HostFirewall firewall = new HostFirewall();
-    private final DnsRedirect redirect = new DnsRedirect();
 
     /// @param runDirectory for state that lasts as long as the kernel's
     public Netfilter(Path runDirectory) {
@@ -57,11 +56,6 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public void redirectDns(DockerDns asked) throws IOException {
-        redirect.set(asked);
-    }
-
-    @Override
     public @Nullable String complaint(List<IpPrefix> overlay) {
         return HostFirewall.complaint(overlay);
     }
@@ -84,7 +78,7 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public void close() {
-        redirect.close();
+
         table.close();
     }
 }

@@ -2,6 +2,8 @@
 package warren.agent.firewall;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import warren.linux.namespace.NetworkNamespace;
 
 /// The program `nft`, run in the calling thread's network namespace.
 ///
@@ -11,19 +13,26 @@ record Nft(String program) {
 
     /// Applies a script in one transaction.
     void load(String script) throws IOException {
-        run("-f", script);
+        Tool.runAs(program, script, file(), "-f", "-");
     }
 
     /// Has the kernel validate a script without applying it.
     void check(String script) throws IOException {
-        run("-cf", script);
+        Tool.runAs(program, script, file(), "-cf", "-");
     }
 
-    private void run(String options, String script) throws IOException {
-        if (Tool.find(program) == null) {
+    /// Applies a script in another namespace. A thread inside it must not start the process: the
+    /// JDK's process reaper would inherit the namespace and keep it alive.
+    void loadIn(NetworkNamespace namespace, String script) throws IOException {
+        Tool.runAs(program, script, "nsenter", "--net=" + namespace.path(), file(), "-f", "-");
+    }
+
+    private String file() throws IOException {
+        Path file = Tool.find(program);
+        if (file == null) {
             throw new IOException(
                     "the program nft is missing; install nftables with apt-get or dnf");
         }
-        Tool.run(script, program, options, "-");
+        return file.toString();
     }
 }

@@ -125,7 +125,7 @@ public record NftRuleset(
                 "tunnel", NftScript.quote(tunnel),
                 "port", String.valueOf(ports.tunnel),
                 "containers", '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
-                "gwbridge", NftScript.quote(DockerDns.BRIDGE),
+                "gwbridge", NftScript.quote(NodeNetwork.DOCKER_BRIDGE),
                 "gateway", NodeNetwork.GATEWAY_IPV4.toString(),
                 "overlay4", overlay.getFirst().toString(),
                 "overlay6", overlay.getLast().toString(),

@@ -41,10 +41,6 @@ public interface PacketFilter extends AutoCloseable {
     /// Whether the rules of [#open] hold in filters whose changes nobody is told of.
     boolean isOpen();
 
-    /// Brings to this node's resolver what Docker's asks for containers. Returns at once where that
-    /// is so. It ends with the agent.
-    void redirectDns(DockerDns asked) throws IOException;
-
     /// Says what to do where the host drops all new connections between containers; null where it
     /// does not, or none came. Called on any thread.
     ///

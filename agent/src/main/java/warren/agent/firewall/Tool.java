@@ -48,6 +48,11 @@ final class Tool {
     /// @return its standard output and standard error
     /// @throws ExitException with the first line of its error message
     static String run(String input, String... line) throws IOException {
+        return runAs(line[0], input, line);
+    }
+
+    /// @param name what error messages call the program
+    static String runAs(String name, String input, String... line) throws IOException {
         Process program = start(line);
         // Written and read concurrently: a program may fill its output pipe before it has read all.
         FutureTask<byte[]> output = new FutureTask<>(() -> read(program));
@@ -56,16 +61,16 @@ final class Tool {
         try {
             String text = new String(output.get(TIMEOUT_SECONDS, TimeUnit.SECONDS), UTF_8);
             if (program.exitValue() != 0) {
-                throw new ExitException(line[0] + " failed: " + reason(text, program.exitValue()));
+                throw new ExitException(name + " failed: " + reason(text, program.exitValue()));
             }
             return text;
         } catch (TimeoutException _) {
-            throw new IOException(line[0] + " timed out after " + TIMEOUT_SECONDS + " s");
+            throw new IOException(name + " timed out after " + TIMEOUT_SECONDS + " s");
         } catch (ExecutionException e) {
-            throw new IOException("cannot read the output of " + line[0], e);
+            throw new IOException("cannot read the output of " + name, e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + line[0] + " ran");
+            throw new IOException("interrupted while " + name + " ran");
         } finally {
             program.toHandle().destroyForcibly();
         }

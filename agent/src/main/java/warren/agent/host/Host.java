@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Plug;
+import warren.agent.dns.DnsHandler;
+import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Kernel;
 import warren.agent.loop.Loop;
@@ -82,10 +84,8 @@ public interface Host extends InstantSource {
     /// Accepts join exchanges on every address of the host, IPv4 and IPv6.
     Closeable listen(int port, JoinDoor door) throws IOException;
 
-    /// Answers DNS queries on an address of the host, port 53.
-    ///
-    /// @throws IOException if no link has the address (yet), or another program uses the port
-    Closeable answerDns(IpAddress address, DnsDoor door) throws IOException;
+    /// Prepares to answer DNS queries, on the host and inside containers.
+    DnsListeners openDns(DnsHandler handler) throws IOException;
 
     /// Checks the join port before the machine becomes a node.
     ///

@@ -18,6 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Plug;
 import warren.agent.container.VethPlug;
+import warren.agent.dns.DnsHandler;
+import warren.agent.dns.DnsListeners;
+import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Kernel;
@@ -180,8 +183,8 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Closeable answerDns(IpAddress address, DnsDoor door) throws IOException {
-        return DnsListener.start(address, door);
+    public DnsListeners openDns(DnsHandler handler) throws IOException {
+        return new LinuxDnsListeners(handler, random());
     }
 
     @Override

@@ -64,6 +64,9 @@ public record NodeNetwork(
     /// What the names of the host's links to containers begin with.
     public static final String CONTAINER_LINKS = "wr";
 
+    /// Docker's bridge for the default route of containers whose networks provide none.
+    public static final String DOCKER_BRIDGE = "docker_gwbridge";
+
     /// The gateways of every container: link-local, so that they take no address of the overlay
     /// network, and the same everywhere.
     public static final IpAddress GATEWAY_IPV4 = IpAddress.parse("169.254.1.1");

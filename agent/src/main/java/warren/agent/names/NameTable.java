@@ -2,12 +2,12 @@
 package warren.agent.names;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
@@ -18,113 +18,145 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
-/// Who has which name, at one moment: IPv4 addresses of containers and nodes. Immutable, pure.
+/// The names of all containers and nodes in the cluster at one moment. Immutable.
 final class NameTable {
-    /// The most addresses in one answer. With IPv6, twelve fit the 512 bytes that every resolver
-    /// takes.
-    static final int MOST = 12;
-
-    /// Whose addresses go first. A node answers only where no container has its name, and what is
-    /// dead only where nothing else is left.
+    /// Only the addresses of the best rank are returned.
     private enum Rank {
-        HERE,
-        ELSEWHERE,
+        HEALTHY,
+        UNHEALTHY,
         NODE,
-        DEAD
+        ON_DEAD_NODE
     }
 
+    private record Node(NodeId id, String name, boolean dead, NodeNames names) {}
+
+    private final MembersView view;
+    private final List<NamedAddress> own;
+    private final Map<NodeId, List<NamedAddress>> others;
     private final OverlayNetwork overlay;
-    private final Map<String, Map<Rank, List<IpAddress>>> byName = new HashMap<>();
-    private final Map<IpAddress, String> byAddress = new HashMap<>();
+    private final Ownership ownership;
+    private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
 
-    private NameTable(OverlayNetwork overlay) {
-        this.overlay = overlay;
-    }
-
-    /// @param own the names of this node's containers, and its own
-    /// @param others what other nodes say; counted only for addresses that they own
-    static NameTable of(
+    /// @param own what this node publishes
+    /// @param others what other nodes publish; it counts only for addresses that they own
+    /// @param previous a table whose unchanged parts are reused
+    @SuppressWarnings("ReferenceEquality") // a view is replaced as a whole
+    NameTable(
             ClusterDescriptor cluster,
             MembersView view,
-            Collection<NamedAddress> own,
-            Map<NodeId, List<NamedAddress>> others) {
-        NameTable table = new NameTable(cluster.network());
-        String self = NamedAddress.ofTitle(view.own().name());
-        for (NamedAddress name : own) {
-            table.add(name, name.name().equals(self) ? Rank.NODE : Rank.HERE);
+            List<NamedAddress> own,
+            Map<NodeId, List<NamedAddress>> others,
+            @Nullable NameTable previous) {
+        this.view = view;
+        this.own = own;
+        this.others = others;
+        this.overlay = cluster.network();
+        this.ownership =
+                previous != null && previous.view == view
+                        ? previous.ownership
+                        : Ownership.of(cluster, view);
+        add(view.own(), false, own, previous);
+        for (Member peer : ownership.peers()) {
+            add(
+                    peer.record(),
+                    peer.state() == MemberState.DEAD,
+                    others.getOrDefault(peer.id(), List.of()),
+                    previous);
         }
-        Ownership ownership = Ownership.of(cluster, view);
-        for (Member member : ownership.peers()) {
-            String node = NamedAddress.ofTitle(member.record().name());
-            boolean dead = member.state() == MemberState.DEAD;
-            for (NamedAddress name : others.getOrDefault(member.id(), List.of())) {
-                if (member.id().equals(ownership.owner(name.address()))) {
-                    Rank rank = name.name().equals(node) ? Rank.NODE : Rank.ELSEWHERE;
-                    table.add(name, dead ? Rank.DEAD : rank);
+    }
+
+    private void add(
+            NodeRecord record,
+            boolean dead,
+            List<NamedAddress> published,
+            @Nullable NameTable previous) {
+        Node old = previous == null ? null : previous.nodes.get(record.id());
+        NodeNames names =
+                old != null && old.names.published().equals(published)
+                        ? old.names
+                        : new NodeNames(published);
+        nodes.put(
+                record.id(),
+                new Node(record.id(), NamedAddress.ofTitle(record.name()), dead, names));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each is replaced as a whole
+    boolean isBuiltFrom(
+            MembersView view, List<NamedAddress> own, Map<NodeId, List<NamedAddress>> others) {
+        return this.view == view && this.own == own && this.others == others;
+    }
+
+    /// The IPv4 addresses of a name on the given networks, local ones first.
+    ///
+    /// @param withNodes whether a node's own name counts
+    List<IpAddress> find(String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
+        String key = NodeNames.key(name);
+        List<IpAddress> found = new ArrayList<>();
+        Rank best = Rank.ON_DEAD_NODE;
+        for (Node node : nodes.values()) {
+            for (IpAddress address : node.names.addresses(key)) {
+                boolean isNode = node.name.equals(name) && node.names.hasSingleName(address);
+                Rank rank = rank(node, address, isNode);
+                if ((isNode && !withNodes)
+                        || rank.compareTo(best) > 0
+                        || !counts(node, address, networks)) {
+                    continue;
+                }
+                if (rank != best) {
+                    found.clear();
+                    best = rank;
+                }
+                found.add(address);
+            }
+        }
+        return found;
+    }
+
+    private static Rank rank(Node node, IpAddress address, boolean isNode) {
+        if (node.dead) {
+            return Rank.ON_DEAD_NODE;
+        }
+        if (isNode) {
+            return Rank.NODE;
+        }
+        return node.names.isHealthy(address) ? Rank.HEALTHY : Rank.UNHEALTHY;
+    }
+
+    private boolean counts(Node node, IpAddress address, Predicate<ContainerNetwork> networks) {
+        boolean owns = node.id.equals(view.own().id()) || node.id.equals(ownership.owner(address));
+        return owns && networks.test(overlay.around(address));
+    }
+
+    boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
+        for (Node node : nodes.values()) {
+            if (node.names.addressesUnder(name).anyMatch(it -> counts(node, it, networks))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The name of the container or node with this address; null if there is none.
+    @Nullable String nameOf(IpAddress address) {
+        Node owner =
+                nodes.get(Objects.requireNonNullElse(ownership.owner(address), view.own().id()));
+        return owner == null ? null : owner.names.titleOf(address);
+    }
+
+    /// The containers on these networks whose names are about to arrive.
+    Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
+        Set<IpAddress> found = new HashSet<>();
+        for (Node node : nodes.values()) {
+            for (IpAddress address : node.names.startingAddresses()) {
+                if (!node.dead && counts(node, address, networks)) {
+                    found.add(address);
                 }
             }
         }
-        return table;
-    }
-
-    private void add(NamedAddress name, Rank rank) {
-        byName.computeIfAbsent(name.name(), _ -> new EnumMap<>(Rank.class))
-                .computeIfAbsent(rank, _ -> new ArrayList<>())
-                .add(name.address());
-        byAddress.putIfAbsent(name.address(), name.name());
-        for (int dot = name.name().indexOf('.');
-                dot >= 0;
-                dot = name.name().indexOf('.', dot + 1)) {
-            // what lies above a name exists too (RFC 8020)
-            byName.computeIfAbsent(name.name().substring(dot + 1), _ -> new EnumMap<>(Rank.class));
-        }
-    }
-
-    /// Whether the addresses of a name are on different networks.
-    boolean isOnSeveralNetworks(String name) {
-        return byName.getOrDefault(name, Map.of()).values().stream()
-                        .flatMap(List::stream)
-                        .map(overlay::around)
-                        .distinct()
-                        .count()
-                > 1;
-    }
-
-    /// The addresses of a name, those on this node first, and within that each first in its turn;
-    /// null if nobody has the name.
-    ///
-    /// @param turn larger by one for each question
-    /// @param networks whose addresses to give, unless the name has none there; empty for all
-    @Nullable List<IpAddress> find(String name, int turn, List<ContainerNetwork> networks) {
-        Map<Rank, List<IpAddress>> found = byName.get(name);
-        if (found == null) {
-            return null;
-        }
-        List<IpAddress> near =
-                inTurn(found, turn, address -> networks.contains(overlay.around(address)));
-        return near.isEmpty() ? inTurn(found, turn, _ -> true) : near;
-    }
-
-    private static List<IpAddress> inTurn(
-            Map<Rank, List<IpAddress>> found, int turn, Predicate<IpAddress> wanted) {
-        List<IpAddress> all = new ArrayList<>();
-        for (Map.Entry<Rank, List<IpAddress>> each : found.entrySet()) {
-            boolean last = each.getKey().compareTo(Rank.ELSEWHERE) > 0;
-            if (!last || all.isEmpty()) {
-                List<IpAddress> turned = new ArrayList<>(each.getValue());
-                turned.removeIf(wanted.negate());
-                Collections.rotate(turned, -turn);
-                all.addAll(turned);
-            }
-        }
-        return all.subList(0, Math.min(MOST, all.size()));
-    }
-
-    /// What the container or node with an address is called; null if nobody has it.
-    @Nullable String nameOf(IpAddress address) {
-        return byAddress.get(address);
+        return found;
     }
 }

@@ -112,7 +112,7 @@ final class NodeParts {
                         prober::observe);
         this.gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
         this.filter = host.openFilter(config.runDirectory());
-        this.names = new Names(host, node.cluster(), gossip);
+        this.names = new Names(host, node.cluster(), gossip, config.services().dnsIpv6());
         this.reconciler =
                 new Reconciler(
                         new Reconciler.Parts(
@@ -158,6 +158,7 @@ final class NodeParts {
                                 gossip,
                                 reconciler,
                                 names::find,
+                                names::check,
                                 clock::problem,
                                 back,
                                 report::peers));

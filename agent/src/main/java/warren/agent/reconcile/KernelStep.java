@@ -14,7 +14,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.container.Containers;
-import warren.agent.firewall.DockerDns;
 import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -173,7 +172,7 @@ final class KernelStep {
     /// Docker's firewall drops what they send each other there, but not frames with a VLAN tag:
     /// containers of separate networks could meet.
     private void isolate(Snapshot snapshot, List<String> found) {
-        Link bridge = snapshot.link(DockerDns.BRIDGE);
+        Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
         if (bridge == null || separate(parts.node().cluster()).here().isEmpty()) {
             return;
         }

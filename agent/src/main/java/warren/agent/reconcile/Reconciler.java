@@ -318,7 +318,7 @@ public final class Reconciler {
             found.add("this is a bug: reconciliation failed with " + e);
         }
         attached = List.copyOf(containers.all());
-        parts.names().settle(attached, containers.hostAddress(), filter);
+        parts.names().update(attached, containers.hostAddress());
         lastPassNanos = host.nanoTime();
         boolean wasFine = problems.isEmpty();
         report(found);

@@ -80,6 +80,7 @@ final class Doctor {
                         parts.filter().complaint(NodeAddress.inside(parts.cluster())),
                         "this host's firewall lets containers reach each other"));
         steps.add(mtu(here));
+        steps.addAll(parts.dns().get());
         return new Explanation(steps.stream().noneMatch(Step::isBad), verdict(steps), steps);
     }
 

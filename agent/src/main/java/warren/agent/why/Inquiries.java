@@ -25,6 +25,7 @@ import warren.control.PeerStatus;
 import warren.control.PingReport;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
@@ -37,6 +38,7 @@ public final class Inquiries implements AutoCloseable {
     /// What the node provides.
     ///
     /// @param names returns the addresses that a name stands for
+    /// @param dns tests DNS from inside the containers
     /// @param clock returns what is wrong with this machine's clock, or null
     /// @param peers returns the other nodes as `warren peers` shows them
     public record Parts(
@@ -47,6 +49,7 @@ public final class Inquiries implements AutoCloseable {
             GossipLoop gossip,
             Reconciler reconciler,
             Function<String, List<IpAddress>> names,
+            Supplier<List<Step>> dns,
             Supplier<@Nullable String> clock,
             Rejoiner rejoiner,
             Supplier<List<PeerStatus>> peers) {}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +17,7 @@ import warren.lab.DebianNft;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.linux.namespace.NetworkNamespace;
+import warren.net.IpAddress;
 
 /// Every variant of the ruleset, with the real `nft` of each Debian release.
 @Tag("root")
@@ -40,6 +42,22 @@ class NftVersionsTest {
                         }
                         return true;
                     });
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void loadsTheContainerDnsRules(DebianNft version) throws IOException {
+        Nft nft = new Nft(version.program());
+        try (var container = NetworkNamespace.createUnnamed()) {
+            for (ContainerDnsRules rules :
+                    List.of(
+                            ContainerDnsRules.DOCKER,
+                            ContainerDnsRules.forHostServers(
+                                    List.of(IpAddress.parse("192.0.2.53"))))) {
+                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(true)));
+                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(false)));
+            }
         }
     }
 

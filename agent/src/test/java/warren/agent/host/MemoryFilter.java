@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.firewall.DockerDns;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -100,9 +99,6 @@ public final class MemoryFilter implements PacketFilter {
     public boolean isOpen() {
         return true;
     }
-
-    @Override
-    public void redirectDns(DockerDns asked) {}
 
     @Override
     public @Nullable String complaint(List<IpPrefix> overlay) {

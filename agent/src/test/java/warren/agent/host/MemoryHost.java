@@ -13,6 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.FakePlug;
 import warren.agent.container.Plug;
+import warren.agent.dns.DnsHandler;
+import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.FakeKernel;
@@ -51,7 +53,7 @@ public final class MemoryHost implements Host {
     private final Map<Integer, Gossiping> sockets = new HashMap<>();
     /// By what they are for: the tunnel's port, or the relay's.
     private final Map<Boolean, ProbeSocket.Receiver> probes = new HashMap<>();
-    private @Nullable DnsDoor dns;
+    private @Nullable DnsHandler dns;
 
     /// @param lan the prefix that contains the address
     MemoryHost(MemoryNetwork network, IpAddress address, IpPrefix lan) {
@@ -298,13 +300,13 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Closeable answerDns(IpAddress address, DnsDoor door) {
-        dns = door;
-        return () -> dns = null;
+    public DnsListeners openDns(DnsHandler handler) {
+        dns = handler;
+        return new MemoryDns(handler);
     }
 
     /// Who answers this machine's containers; null if nobody does.
-    public @Nullable DnsDoor dns() {
+    public @Nullable DnsHandler dns() {
         return dns;
     }
 

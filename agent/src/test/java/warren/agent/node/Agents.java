@@ -26,9 +26,11 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 import warren.agent.config.AgentConfig;
-import warren.agent.host.DnsDoor;
+import warren.agent.dns.DnsQuery;
+import warren.agent.host.MemoryDns;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.names.Dns;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
@@ -233,9 +235,11 @@ final class Agents implements AutoCloseable {
 
         /// The IPv4 addresses that a container on this machine gets for a name.
         String resolve(String wanted) {
-            DnsDoor dns = host.dns();
+            DnsQuery query = DnsQuery.parse(Dns.query(wanted, "A"), false);
             return Dns.read(
-                    dns == null ? null : dns.answer(host.address(), Dns.query(wanted, "A"), false));
+                    host.dns()
+                            .answer(query, List.of(NodeNetwork.GATEWAY_IPV4), MemoryDns::noUpstream)
+                            .join());
         }
 
         /// Adds names for this node's addresses, prefixes and keys.

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.Agent;
 import warren.agent.api.CniAnswer;
 import warren.control.ContainerStatus;
 
@@ -76,6 +77,7 @@ class NetavarkPluginTest extends PluginTest {
                         \\{"ipnet":"fd[0-9a-f:]+/128","gateway":"fe80::1"}]}}}"""),
                 status);
         assertEquals("web", containers().getFirst().name());
+        assertEquals(containers().getFirst().address(), agent.resolve("c0ffee"));
         assertTrue(status.contains("\"" + containers().getFirst().address() + "/32\""), status);
         fail("setup", container(network, "null"), "c0ffee has its CNI_IFNAME eth0");
         assertEquals("", succeed("teardown", container(network, "null")));

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.dns;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.firewall.ContainerDnsRules;
+import warren.linux.namespace.NamespaceException;
+import warren.linux.namespace.NamespaceId;
+import warren.linux.namespace.NetworkNamespace;
+
+/// Keeps one [NamespaceResolver] in the namespace of each attached container, and none in a
+/// namespace whose container is gone. Thread-safe.
+final class ContainerResolvers {
+    private static final Logger LOG = System.getLogger(ContainerResolvers.class.getName());
+
+    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /// Docker before 28 creates the namespace after its last call to the driver, shortly before it
+    /// starts the container's process. A bind mount causes no file event, so its path is polled.
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+
+    private record Failure(String container, String reason, long atNanos) {}
+
+    private final DnsListener.Shared shared;
+    private final Upstream hostUpstream;
+    private final Thread watcher =
+            Thread.ofPlatform().name("dns-namespaces").daemon().unstarted(this::watch);
+    private final Map<NamespaceId, NamespaceResolver> resolvers = new ConcurrentHashMap<>();
+    private final Map<NamespaceId, Failure> failures = new ConcurrentHashMap<>();
+
+    /// Starting containers whose namespace does not exist yet.
+    private volatile List<Container> awaited = List.of();
+
+    private volatile boolean closed;
+
+    // Guarded by `this`.
+    private List<Container> containers = List.of();
+    private ContainerDnsRules hostRules = ContainerDnsRules.forHostServers(List.of());
+
+    ContainerResolvers(DnsListener.Shared shared, Upstream hostUpstream) {
+        this.shared = shared;
+        this.hostUpstream = hostUpstream;
+    }
+
+    synchronized void serve(Collection<Container> attached) {
+        containers = List.copyOf(attached);
+        try {
+            hostRules = ContainerDnsRules.forHostServers(HostResolvers.ofContainers());
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "cannot read resolv.conf reason={0}", e.getMessage());
+        }
+        reconcile();
+        if (!containers.isEmpty() && watcher.getState() == Thread.State.NEW) {
+            watcher.start();
+        }
+        LockSupport.unpark(watcher);
+    }
+
+    private void watch() {
+        long sweptNanos = System.nanoTime();
+        while (!closed) {
+            LockSupport.parkNanos(awaited.isEmpty() ? SWEEP_NANOS : POLL_NANOS);
+            if (System.nanoTime() - sweptNanos >= SWEEP_NANOS
+                    || awaited.stream().anyMatch(it -> namespaceOf(it) != null)) {
+                reconcile();
+                sweptNanos = System.nanoTime();
+            }
+        }
+    }
+
+    private synchronized void reconcile() {
+        if (closed) {
+            return;
+        }
+        Map<NamespaceId, List<Container>> wanted = new HashMap<>();
+        List<Container> missing = new ArrayList<>();
+        for (Container container : containers) {
+            NamespaceId id = namespaceOf(container);
+            if (id != null) {
+                wanted.computeIfAbsent(id, _ -> new ArrayList<>()).add(container);
+            } else if (container.namespace() == null) {
+                missing.add(container);
+            }
+        }
+        awaited = missing;
+        failures.keySet().retainAll(wanted.keySet());
+        wanted.forEach(this::update);
+        resolvers.forEach(
+                (id, resolver) -> {
+                    if (!wanted.containsKey(id)) {
+                        remove(id, resolver);
+                    }
+                });
+    }
+
+    /// Null if the container's namespace does not exist.
+    private static @Nullable NamespaceId namespaceOf(Container container) {
+        try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
+            NamespaceId expected = container.namespace();
+            return expected == null || expected.equals(namespace.id()) ? namespace.id() : null;
+        } catch (NamespaceException _) {
+            return null;
+        }
+    }
+
+    private void update(NamespaceId id, List<Container> attachments) {
+        Failure previous = failures.get(id);
+        if (previous != null && System.nanoTime() - previous.atNanos < RETRY_NANOS) {
+            return;
+        }
+        try {
+            NamespaceResolver resolver = resolvers.get(id);
+            if (resolver == null) {
+                resolver = new NamespaceResolver(shared, hostUpstream, id, attachments);
+                resolvers.put(id, resolver);
+            }
+            resolver.update(attachments, hostRules);
+            failures.remove(id);
+        } catch (IOException e) {
+            String name = attachments.getFirst().title();
+            failures.put(id, new Failure(name, String.valueOf(e.getMessage()), System.nanoTime()));
+            LOG.log(
+                    previous == null ? Level.WARNING : Level.DEBUG,
+                    "cannot set up DNS container={0} reason={1}",
+                    name,
+                    e.getMessage());
+        }
+    }
+
+    private void remove(NamespaceId id, NamespaceResolver resolver) {
+        resolvers.remove(id);
+        try (resolver) {
+            resolver.removeRules();
+        } catch (IOException e) { // usually the namespace is gone, and the rules with it
+            LOG.log(Level.DEBUG, "DNS rules not removed reason={0}", e.getMessage());
+        }
+    }
+
+    List<String> problems() {
+        Map<String, TreeSet<String>> byReason = new TreeMap<>();
+        for (Failure failure : failures.values()) {
+            byReason.computeIfAbsent(failure.reason, _ -> new TreeSet<>()).add(failure.container);
+        }
+        List<String> problems = new ArrayList<>();
+        byReason.forEach(
+                (reason, names) ->
+                        problems.add(
+                                "cannot set up DNS in container "
+                                        + names.getFirst()
+                                        + (names.size() > 1
+                                                ? " and " + (names.size() - 1) + " more"
+                                                : "")
+                                        + ": "
+                                        + reason));
+        return problems;
+    }
+
+    byte[] queryFrom(Container container, DnsQuery query) throws IOException {
+        NamespaceId id = namespaceOf(container);
+        NamespaceResolver resolver = id == null ? null : resolvers.get(id);
+        if (resolver == null) {
+            throw new IOException("the agent has no socket in " + container.netns());
+        }
+        return resolver.query(query);
+    }
+
+    /// Leaves the rules in place for the next agent, and gives queries in flight a moment to
+    /// finish.
+    synchronized void close() {
+        closed = true;
+        LockSupport.unpark(watcher);
+        resolvers.values().forEach(NamespaceResolver::bypass);
+        long start = System.nanoTime();
+        do {
+            LockSupport.parkNanos(POLL_NANOS);
+        } while (!shared.queries().isUnused() && System.nanoTime() - start < DRAIN_NANOS);
+        resolvers.values().forEach(NamespaceResolver::close);
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.dns;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import warren.agent.container.Container;
+
+/// All of a node's DNS sockets. Thread-safe.
+public interface DnsListeners extends Closeable {
+    /// Serves exactly these containers. Those whose namespace exists are served on return.
+    void serve(Collection<Container> containers);
+
+    /// Why containers cannot resolve names, one sentence each.
+    List<String> problems();
+
+    /// Why programs on the host cannot, one sentence each.
+    List<String> hostProblems();
+
+    /// Sends a query from inside a container's namespace, as a program there would. Blocks.
+    byte[] queryFrom(Container container, DnsQuery query) throws IOException;
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.dns;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.firewall.ContainerDnsRules;
+import warren.agent.kernel.NodeNetwork;
+import warren.linux.namespace.NamespaceId;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.Link;
+import warren.linux.route.LinkSettings;
+import warren.linux.route.Rtnetlink;
+import warren.net.IpAddress;
+
+/// The resolver in one container's network namespace: its sockets and its redirect rules. The
+/// sockets keep the namespace alive until [#close]. Guarded by [ContainerResolvers].
+final class NamespaceResolver implements Closeable {
+    /// A socket on 127.0.0.11 in `/proc/net/udp`, on a little-endian machine.
+    private static final String DOCKER_SOCKET = ": 0B00007F:";
+
+    private final @Nullable DockerUpstream docker;
+    private final DnsListener listener;
+    private volatile ContainerSockets sockets;
+    private volatile List<IpAddress> addresses;
+    private @Nullable ContainerDnsRules installed;
+
+    /// Opens the sockets. Queries reach them after [#update].
+    NamespaceResolver(
+            DnsListener.Shared shared, Upstream host, NamespaceId id, List<Container> attachments)
+            throws IOException {
+        this.sockets =
+                new ContainerSockets(
+                        attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
+        this.addresses = attachments.stream().map(Container::address).toList();
+        try (NetworkNamespace namespace = sockets.openNamespace()) {
+            enableLoopback(namespace);
+            boolean isDocker =
+                    attachments.getFirst().namespace() == null
+                            || namespace.run(NamespaceResolver::hasDockerSocket);
+            this.docker = isDocker ? new DockerUpstream(shared.poller(), () -> sockets) : null;
+            Upstream upstream = docker == null ? host : docker;
+            InetSocketAddress local = port(ContainerDnsRules.PORT);
+            this.listener =
+                    namespace.run(() -> DnsListener.open(shared, local, _ -> addresses, upstream));
+        }
+    }
+
+    /// Docker does this too, but possibly later.
+    private static void enableLoopback(NetworkNamespace namespace) throws IOException {
+        try (Rtnetlink inside = Rtnetlink.open(namespace)) {
+            Link loopback = inside.link("lo");
+            if (loopback != null) {
+                inside.linkSet(loopback.index(), LinkSettings.NONE.withUp(true));
+            }
+        }
+    }
+
+    /// True for a Docker container that was added with `warren attach`.
+    private static boolean hasDockerSocket() throws IOException {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/thread-self/net/udp"))) {
+            return lines.anyMatch(line -> line.contains(DOCKER_SOCKET));
+        }
+    }
+
+    private static InetSocketAddress port(int port) {
+        return new InetSocketAddress(ContainerDnsRules.RESOLVER.toInetAddress(), port);
+    }
+
+    /// @param attachments all that share this namespace
+    /// @param hostRules the rules for a namespace without Docker's resolver
+    void update(List<Container> attachments, ContainerDnsRules hostRules) throws IOException {
+        addresses = attachments.stream().map(Container::address).toList();
+        NamespaceId id = sockets.id();
+        sockets =
+                new ContainerSockets(
+                        attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
+        ContainerDnsRules wanted = docker == null ? hostRules : ContainerDnsRules.DOCKER;
+        if (!wanted.equals(installed)) {
+            try (NetworkNamespace namespace = sockets.openNamespace()) {
+                wanted.install(namespace);
+            }
+            installed = wanted;
+            listener.send(new byte[1], port(ContainerDnsRules.UP_PORT));
+        }
+        if (docker != null) {
+            docker.expire();
+        }
+    }
+
+    /// Queries the server that the container's `resolv.conf` names. Any thread; blocks.
+    byte[] query(DnsQuery query) throws IOException {
+        IpAddress server = docker == null ? NodeNetwork.GATEWAY_IPV4 : ContainerDnsRules.RESOLVER;
+        return DnsExchange.run(
+                new ContainerSockets(sockets.path(), sockets.id(), null),
+                new InetSocketAddress(server.toInetAddress(), ContainerDnsRules.DNS_PORT),
+                query,
+                query.id(),
+                Duration.ofSeconds(3));
+    }
+
+    /// Sends new queries around the agent, which is about to stop.
+    void bypass() {
+        listener.send(new byte[1], port(ContainerDnsRules.DOWN_PORT));
+    }
+
+    void removeRules() throws IOException {
+        try (NetworkNamespace namespace = sockets.openNamespace()) {
+            ContainerDnsRules.remove(namespace);
+        }
+    }
+
+    @Override
+    public void close() {
+        listener.close();
+        if (docker != null) {
+            docker.close();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.dns.DnsHeader;
+import warren.agent.dns.DnsListeners;
+import warren.agent.dns.DnsQuery;
+import warren.cluster.node.NamedAddress;
+import warren.control.Step;
+
+/// The DNS part of `warren doctor`: real queries from inside the containers' namespaces.
+///
+/// @param node this node's name
+record DnsCheck(String node, DnsListeners listeners) {
+    private static final String ABOUT = "DNS";
+
+    List<Step> run(LocalNames local) {
+        List<Container> containers =
+                local.containers().values().stream()
+                        .filter(container -> !local.starting().contains(container.address()))
+                        .sorted(Comparator.comparing(Container::title))
+                        .toList();
+        List<Step> steps = new ArrayList<>();
+        steps.add(checkAll(containers));
+        for (String problem : listeners.hostProblems()) {
+            steps.add(
+                    Step.unknown(
+                            node,
+                            "host DNS",
+                            problem
+                                    + "; only programs on the host and Docker's --dns 169.254.1.1 need it"));
+        }
+        return steps;
+    }
+
+    private Step checkAll(List<Container> containers) {
+        List<String> problems = listeners.problems();
+        if (!problems.isEmpty()) {
+            return Step.bad(node, ABOUT, problems.getFirst());
+        }
+        if (containers.isEmpty()) {
+            return Step.unknown(node, ABOUT, "not tested: this node has no containers");
+        }
+        for (Container container : containers) {
+            String problem = check(container);
+            if (problem != null) {
+                return Step.bad(node, ABOUT, problem);
+            }
+        }
+        return Step.good(node, ABOUT, "every container resolves its own name, over UDP and TCP");
+    }
+
+    /// Looks up the container's own name under our domain, which no other resolver knows.
+    private @Nullable String check(Container container) {
+        if (container.isUnnamed()) {
+            return "Docker has not reported the name of the container at "
+                    + container.address()
+                    + "; check the docker-socket setting";
+        }
+        String own = NamedAddress.ofTitle(container.title()) + "." + Names.DOMAIN;
+        boolean hasName = DnsQuery.isName(own);
+        String name = hasName ? own : Names.DOMAIN;
+        for (boolean tcp : new boolean[] {false, true}) {
+            String failed =
+                    "container "
+                            + container.title()
+                            + " cannot resolve "
+                            + name
+                            + " over "
+                            + (tcp ? "TCP" : "UDP");
+            try {
+                byte[] response =
+                        listeners.queryFrom(container, DnsQuery.of(name, DnsQuery.A, tcp));
+                if (DnsHeader.code(response) != DnsHeader.NOERROR
+                        || (hasName && DnsHeader.answerCount(response) == 0)) {
+                    return failed
+                            + ": another server responds; restart the agent to restore the container's nftables table warren_dns";
+                }
+            } catch (IOException e) {
+                return failed
+                        + " ("
+                        + Objects.requireNonNullElse(e.getMessage(), "port unreachable")
+                        + "); a firewall in the container must allow loopback traffic and keep the nftables table warren_dns";
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.kernel.NodeNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// This node's containers, and the names that it publishes for them. Immutable.
+///
+/// @param unnamedSince when each container that Docker has not named yet was first seen
+/// @param starting those of them that are still worth waiting for
+record LocalNames(
+        Map<IpAddress, Container> containers,
+        Map<String, Long> unnamedSince,
+        Set<IpAddress> starting,
+        List<NamedAddress> published) {
+    static final LocalNames NONE = new LocalNames(Map.of(), Map.of(), Set.of(), List.of());
+
+    /// After this, a container that Docker never names stops delaying negative responses.
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    /// @param self the node's name and overlay address; null while it has none
+    LocalNames next(Collection<Container> attached, @Nullable NamedAddress self, long nowNanos) {
+        Map<IpAddress, Container> byAddress = new HashMap<>();
+        Map<String, Long> unnamed = new HashMap<>();
+        Set<IpAddress> awaited = new HashSet<>();
+        List<NamedAddress> names = new ArrayList<>();
+        for (Container container : attached) {
+            byAddress.put(container.address(), container);
+            if (!container.isUnnamed()) {
+                names.addAll(NodeNames.encode(container));
+                continue;
+            }
+            long since = unnamedSince.getOrDefault(container.name(), nowNanos);
+            unnamed.put(container.name(), since);
+            if (nowNanos - since < START_NANOS) {
+                awaited.add(container.address());
+                names.add(NodeNames.starting(container));
+            }
+        }
+        if (self != null && names.stream().noneMatch(it -> it.name().equals(self.name()))) {
+            names.addFirst(self);
+        }
+        names.sort(Comparator.comparing(NodeNames::isDispensable));
+        return new LocalNames(
+                byAddress,
+                unnamed,
+                awaited,
+                names.equals(published) ? published : List.copyOf(names));
+    }
+
+    Scope scope(OverlayNetwork overlay, List<IpAddress> client) {
+        return client.contains(NodeNetwork.GATEWAY_IPV4)
+                ? Scope.HOST
+                : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));
+    }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.dns.DnsHandler;
+import warren.agent.dns.DnsHeader;
+import warren.agent.dns.DnsQuery;
+import warren.agent.dns.Upstream;
+import warren.net.IpAddress;
+
+/// Answers a query from the [Zone] or forwards it. It delays a negative response while the name may
+/// be about to arrive, so that an existing name is never denied. Thread-safe.
+final class Resolver implements DnsHandler {
+    /// Below musl's retry interval of 2.5 s.
+    static final Duration MAX_DELAY = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    /// The node's current knowledge. Thread-safe.
+    interface Directory {
+        NameTable table();
+
+        Scope scope(List<IpAddress> client);
+
+        /// Whether Docker is about to report the names, networks and links of this local container.
+        boolean isStarting(List<IpAddress> client);
+
+        /// False after a start, until the names of other nodes are up to date.
+        boolean isSynchronized();
+    }
+
+    private final Zone zone;
+    private final Directory directory;
+    private final Duration maxDelay;
+
+    Resolver(Zone zone, Directory directory, Duration maxDelay) {
+        this.zone = zone;
+        this.directory = directory;
+        this.maxDelay = maxDelay;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(
+            DnsQuery query, List<IpAddress> client, Upstream upstream) {
+        return directory.isStarting(client)
+                ? await(() -> !directory.isStarting(client))
+                        .thenCompose(_ -> resolve(query, client, upstream))
+                : resolve(query, client, upstream);
+    }
+
+    private CompletableFuture<byte[]> resolve(
+            DnsQuery query, List<IpAddress> client, Upstream upstream) {
+        byte[] known = lookUp(query, client);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        if (zone.isAuthoritative(query.name())) {
+            return confirm(query, client, query.respond(DnsHeader.NXDOMAIN));
+        }
+        return upstream.forward(query)
+                .thenCompose(
+                        response ->
+                                mayBeOurs(query, response)
+                                                && !directory
+                                                        .scope(client)
+                                                        .isEngineName(query.name())
+                                        ? confirm(query, client, response)
+                                        : CompletableFuture.completedFuture(response));
+    }
+
+    private byte @Nullable [] lookUp(DnsQuery query, List<IpAddress> client) {
+        return zone.lookUp(query, directory.table(), directory.scope(client));
+    }
+
+    /// Whether an upstream response is what a container name gets before this node has learned it.
+    private boolean mayBeOurs(DnsQuery query, byte[] response) {
+        if (query.type() != DnsQuery.A && query.type() != DnsQuery.AAAA) {
+            return false;
+        }
+        if (DnsHeader.answerCount(response) > 0) {
+            return query.type() == DnsQuery.AAAA && zone.endsWithContainerIpv6(response);
+        }
+        // With `ndots` set, Docker gives an empty response for an unknown single label.
+        return DnsHeader.code(response) != DnsHeader.NOERROR || !query.name().contains(".");
+    }
+
+    /// Waits for the containers that are starting now. Returns the response if none has the name.
+    private CompletableFuture<byte[]> confirm(
+            DnsQuery query, List<IpAddress> client, byte[] response) {
+        Scope scope = directory.scope(client);
+        Set<IpAddress> starting = directory.table().starting(scope::includes);
+        if (starting.isEmpty() && directory.isSynchronized()) {
+            return CompletableFuture.completedFuture(conclude(query, client, response));
+        }
+        return await(() -> lookUp(query, client) != null || haveArrived(starting))
+                .thenApply(_ -> conclude(query, client, response));
+    }
+
+    private boolean haveArrived(Set<IpAddress> starting) {
+        return directory.isSynchronized()
+                && Collections.disjoint(starting, directory.table().starting(_ -> true));
+    }
+
+    private byte[] conclude(DnsQuery query, List<IpAddress> client, byte[] response) {
+        boolean certain =
+                directory.isSynchronized() || DnsHeader.code(response) != DnsHeader.NXDOMAIN;
+        byte[] known = lookUp(query, client);
+        if (known != null) {
+            return known;
+        }
+        return certain ? response : query.respond(DnsHeader.SERVFAIL);
+    }
+
+    /// Completes once the condition holds, or after the maximum delay. It waits one more interval,
+    /// because a container's marker and its names may travel in separate datagrams.
+    private CompletableFuture<?> await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + maxDelay.toNanos();
+        return CompletableFuture.runAsync(
+                () -> {
+                    boolean done;
+                    do {
+                        done = condition.getAsBoolean() || System.nanoTime() - deadline >= 0;
+                        LockSupport.parkNanos(POLL.toNanos());
+                    } while (!done);
+                },
+                Thread::startVirtualThread);
+    }
+}

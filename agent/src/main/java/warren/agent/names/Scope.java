@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.dns.DnsQuery;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// What one DNS client can see. Immutable.
+///
+/// @param networks in the order in which they are searched
+record Scope(List<Network> networks) {
+    /// @param names the client's own on that network
+    /// @param isDocker whether Docker attached the client
+    record Network(Predicate<ContainerNetwork> matches, ContainerNames names, boolean isDocker) {}
+
+    private static final ContainerNames NO_NAMES = ContainerNames.of("");
+
+    /// Programs on the host see every network, the default one first.
+    static final Scope HOST =
+            new Scope(
+                    List.of(
+                            new Network(ContainerNetwork::isCommon, NO_NAMES, false),
+                            new Network(_ -> true, NO_NAMES, false)));
+
+    /// Like Docker, searches a container's networks in the order of their names.
+    static Scope of(OverlayNetwork overlay, Stream<Container> attachments) {
+        return new Scope(
+                attachments
+                        .sorted(Comparator.comparing(it -> it.names().network()))
+                        .map(
+                                it ->
+                                        new Network(
+                                                overlay.around(it.address())::equals,
+                                                it.names(),
+                                                it.namespace() == null))
+                        .toList());
+    }
+
+    boolean includes(ContainerNetwork network) {
+        return networks.stream().anyMatch(it -> it.matches.test(network));
+    }
+
+    /// Whether the name belongs to a container on one of the client's non-Warren networks.
+    boolean isEngineName(String name) {
+        return networks.stream().anyMatch(it -> it.names.engineNames().contains(name));
+    }
+
+    /// Resolves a link alias, a name or `NAME.NETWORK`. The first network that has it decides.
+    ///
+    /// @param withNodes whether a node's own name counts when no network is given
+    List<IpAddress> find(NameTable table, String name, boolean withNodes) {
+        for (Network network : networks) {
+            List<IpAddress> found = table.find(target(network, name), network.matches, withNodes);
+            if (!found.isEmpty()) {
+                return found;
+            }
+        }
+        for (Network network : networks) {
+            String suffix = "." + NamedAddress.ofTitle(network.names.network());
+            if (name.endsWith(suffix)) {
+                String local = name.substring(0, name.length() - suffix.length());
+                List<IpAddress> found = table.find(target(network, local), network.matches, true);
+                if (!found.isEmpty()) {
+                    return found;
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private static String target(Network network, String name) {
+        for (Map.Entry<String, String> link : network.names.links().entrySet()) {
+            if (link.getKey().equalsIgnoreCase(name)) {
+                return NamedAddress.ofTitle(link.getValue());
+            }
+        }
+        return name;
+    }
+
+    /// The target of a PTR record: `NAME.NETWORK` for Docker, as on a bridge.
+    String qualify(String name, ContainerNetwork on) {
+        return networks.stream()
+                .filter(it -> it.isDocker && it.matches.test(on))
+                .map(it -> name + "." + it.names.network())
+                .filter(DnsQuery::isName)
+                .findFirst()
+                .orElse(name + "." + Names.DOMAIN);
+    }
+}

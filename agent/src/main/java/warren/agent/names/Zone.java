@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import warren.agent.config.Ipv6Answers;
+import warren.agent.dns.DnsHeader;
+import warren.agent.dns.DnsQuery;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Builds the responses for the names and addresses of the overlay network. Thread-safe.
+final class Zone {
+    private static final String SUFFIX = "." + Names.DOMAIN;
+    private static final int IPV6_BYTES = 16;
+
+    private final ClusterDescriptor cluster;
+    private final IpPrefix ipv6Prefix;
+    private final Ipv6Answers ipv6;
+    private final RandomGenerator random;
+
+    /// @param random thread-safe; shuffles replicas
+    Zone(ClusterDescriptor cluster, Ipv6Answers ipv6, RandomGenerator random) {
+        this.cluster = cluster;
+        this.ipv6Prefix = NodeAddress.containers(cluster.id());
+        this.ipv6 = ipv6;
+        this.random = random;
+    }
+
+    /// Whether only Warren can know the name, so that it is never forwarded.
+    boolean isAuthoritative(String name) {
+        return name.endsWith(SUFFIX) || overlayAddress(name) != null;
+    }
+
+    /// Null if the client sees no such name in the overlay network.
+    byte @Nullable [] lookUp(DnsQuery query, NameTable table, Scope scope) {
+        String name = query.name();
+        if (name.equals(Names.DOMAIN)) {
+            return query.respond(DnsHeader.NOERROR);
+        }
+        if (name.endsWith(SUFFIX)) {
+            String local = name.substring(0, name.length() - SUFFIX.length());
+            List<IpAddress> found = scope.find(table, local, true);
+            // A name above an existing one exists too (RFC 8020).
+            return found.isEmpty() && !table.hasNamesUnder(local, scope::includes)
+                    ? null
+                    : respond(query, found, ipv6 != Ipv6Answers.OFF);
+        }
+        IpAddress address = overlayAddress(name);
+        return address == null
+                ? lookUpShort(query, table, scope)
+                : reverse(query, address, table, scope);
+    }
+
+    /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its address
+    /// and
+    /// MX records. A node that is named after its public host name hides nothing.
+    private byte @Nullable [] lookUpShort(DnsQuery query, NameTable table, Scope scope) {
+        boolean dotted = query.name().contains(".");
+        int type = query.type();
+        if ((dotted && type != DnsQuery.A && type != DnsQuery.AAAA && type != DnsQuery.MX)
+                || scope.isEngineName(query.name())) {
+            return null;
+        }
+        List<IpAddress> found = scope.find(table, query.name(), !dotted);
+        return found.isEmpty() ? null : respond(query, found, ipv6 == Ipv6Answers.ON);
+    }
+
+    /// Other types get an empty response: after NXDOMAIN for AAAA, musl ignores the A records too.
+    private byte[] respond(DnsQuery query, List<IpAddress> found, boolean withIpv6) {
+        if (query.type() != DnsQuery.A && !(query.type() == DnsQuery.AAAA && withIpv6)) {
+            return query.respond(DnsHeader.NOERROR);
+        }
+        List<IpAddress> addresses = new ArrayList<>(found);
+        if (query.type() == DnsQuery.AAAA) {
+            addresses.replaceAll(this::toIpv6);
+        }
+        Collections.shuffle(addresses, random);
+        return query.respondWithAddresses(addresses);
+    }
+
+    private byte @Nullable [] reverse(
+            DnsQuery query, IpAddress address, NameTable table, Scope scope) {
+        // A container's IPv6 address ends with its IPv4 address.
+        IpAddress ipv4 = address.isV4() ? address : IpAddress.v4((int) address.low());
+        String name = table.nameOf(ipv4);
+        ContainerNetwork network = cluster.network().around(ipv4);
+        if (name == null
+                || !scope.includes(network)
+                || !(address.isV4() || toIpv6(ipv4).equals(address))) {
+            return null;
+        }
+        return query.type() == DnsQuery.PTR
+                ? query.respondWithName(scope.qualify(name, network))
+                : query.respond(DnsHeader.NOERROR);
+    }
+
+    /// Null unless this is the reverse name of an address in the overlay network.
+    private @Nullable IpAddress overlayAddress(String name) {
+        IpAddress address = name.endsWith(".arpa") ? ReverseName.parse(name) : null;
+        return address != null
+                        && (cluster.network().prefix().contains(address)
+                                || ipv6Prefix.contains(address))
+                ? address
+                : null;
+    }
+
+    /// Whether an AAAA response of Docker's, which has no further sections, is for one of our
+    /// containers.
+    boolean endsWithContainerIpv6(byte[] response) {
+        int start = response.length - IPV6_BYTES;
+        return start > 0
+                && ipv6Prefix.contains(
+                        IpAddress.of(Arrays.copyOfRange(response, start, response.length)));
+    }
+
+    private IpAddress toIpv6(IpAddress ipv4) {
+        return NodeAddress.container(cluster.id(), ipv4);
+    }
+}

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.config.Ipv6Answers;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.dns.DnsHeader;
+import warren.agent.dns.DnsQuery;
+import warren.agent.member.MembersView;
+import warren.agent.store.SavedNode;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.Claim;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeRecord;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// From containers to responses, on node `self` (10.100.0.x) with one peer (10.100.1.x).
+class ResolverTest implements Resolver.Directory {
+    private static final String LONG = "a".repeat(60) + ".s3.shop.test";
+    private static final String APP = "10.100.0.3";
+    private static final String BLUE = "10.100.200.2";
+
+    private final List<Container> here =
+            new CopyOnWriteArrayList<>(
+                    List.of(
+                            docker(APP, "app"),
+                            docker("10.100.0.2", "shop-web-1", "web"),
+                            docker(BLUE, "client")));
+    private final List<Container> there =
+            new CopyOnWriteArrayList<>(
+                    List.of(
+                            docker("10.100.1.2", "shop-web-2", "web"),
+                            docker(
+                                    "10.100.1.3",
+                                    "db",
+                                    "0123456789ab",
+                                    "Broker1",
+                                    "s3.shop.test",
+                                    LONG,
+                                    "odd_"),
+                            docker("10.100.1.4", "api.v2", "starting.w.invalid"),
+                            docker("10.100.200.66", "blue-db", "db"),
+                            docker("10.100.0.9", "stolen")));
+    private final NodeRecord self = record("self", 1, "10.100.0.0/26", "10.100.200.0/28");
+    private final NodeRecord peer =
+            record("peer.example.com", 2, "10.100.1.0/26", "10.100.200.64/28");
+    private final Random random = new Random(Long.getLong("warren.seed", 1));
+    private MemberState peerState = MemberState.ALIVE;
+    private Ipv6Answers ipv6 = Ipv6Answers.AUTO;
+    private Duration maxDelay = Duration.ofMinutes(1);
+    private volatile boolean synced = true;
+    private Function<DnsQuery, byte[]> upstream = query -> query.respond(5);
+
+    private static Container docker(String address, String title, String... aliases) {
+        return docker(
+                address,
+                ContainerNames.of(
+                        title,
+                        List.of(aliases),
+                        address.startsWith("10.100.200.") ? "blue" : "warren"));
+    }
+
+    private static Container docker(String address, ContainerNames names) {
+        return new Container(
+                "(docker) " + address,
+                names,
+                Path.of("/netns"),
+                null,
+                IpAddress.parse(address),
+                "eth0");
+    }
+
+    private static Container unnamed(String address) {
+        return docker(address, ContainerNames.of("(docker) " + address));
+    }
+
+    private static Container unhealthyWeb(String address) {
+        return docker(
+                address, new ContainerNames("web", List.of(), "warren", false, Map.of(), Set.of()));
+    }
+
+    private static NodeRecord record(String name, int seed, String... blocks) {
+        SavedNode node = TestNodes.node(name, seed);
+        List<Claim> claims = Stream.of(blocks).map(it -> new Claim(IpPrefix.parse(it), 1)).toList();
+        return NodeRecord.sign(
+                node.own().content().withClaims(claims), node.identity(), TestNodes.CLUSTER);
+    }
+
+    private LocalNames local() {
+        return LocalNames.NONE.next(
+                here, new NamedAddress("self", IpAddress.parse("10.100.0.1")), 0);
+    }
+
+    @Override
+    public NameTable table() {
+        Member member =
+                new Member(peer, NodeAddress.of(TestNodes.CLUSTER, peer.id()), peerState, 0);
+        LocalNames remote =
+                LocalNames.NONE.next(
+                        there, new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")), 0);
+        return new NameTable(
+                TestNodes.DESCRIPTOR,
+                new MembersView(self, List.of(member)),
+                local().published(),
+                Map.of(peer.id(), remote.published().stream().sorted().toList()),
+                null);
+    }
+
+    @Override
+    public Scope scope(List<IpAddress> client) {
+        return local().scope(TestNodes.DESCRIPTOR.network(), client);
+    }
+
+    @Override
+    public boolean isStarting(List<IpAddress> client) {
+        return local().starting().containsAll(client);
+    }
+
+    @Override
+    public boolean isSynchronized() {
+        return synced;
+    }
+
+    private CompletableFuture<String> send(String client, String name, String type) {
+        return new Resolver(new Zone(TestNodes.DESCRIPTOR, ipv6, random), this, maxDelay)
+                .answer(
+                        DnsQuery.parse(Dns.query(name, type), false),
+                        Stream.of(client.split(" ", -1)).map(IpAddress::parse).toList(),
+                        query -> CompletableFuture.completedFuture(upstream.apply(query)))
+                .thenApply(response -> Dns.read(response).replace("code 5", "forwarded"));
+    }
+
+    private String resolve(String name, String type) {
+        return send(APP, name, type).getNow("delayed");
+    }
+
+    private static IpAddress ipv6Of(String address) {
+        return NodeAddress.container(TestNodes.CLUSTER, IpAddress.parse(address));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            db, A, 10.100.1.3
+            DB.Warren, A, 10.100.1.3
+            db.warren.internal, A, 10.100.1.3
+            broker1, A, 10.100.1.3
+            0123456789ab, A, 10.100.1.3
+            odd_, A, 10.100.1.3
+            s3.shop.test, A, 10.100.1.3
+            s3.shop.test, MX, ''
+            s3.shop.test, PTR, forwarded
+            shop.test, A, forwarded
+            api.v2, A, 10.100.1.4
+            api.v2.warren, A, 10.100.1.4
+            v2, A, forwarded
+            v2.warren.internal, A, ''
+            warren.internal, A, ''
+            self, A, 10.100.0.1
+            peer.example.com, A, forwarded
+            peer.example.com.warren.internal, A, 10.100.1.1
+            blue-db, A, forwarded
+            db.blue, A, forwarded
+            blue-db.warren.internal, A, NXDOMAIN
+            stolen.warren.internal, A, NXDOMAIN
+            2.1.100.10.in-addr.arpa, PTR, shop-web-2.warren.
+            3.1.100.10.in-addr.arpa, PTR, db.warren.
+            3.0.100.10.in-addr.arpa, PTR, app.warren.
+            3.0.100.10.in-addr.arpa, A, ''
+            9.0.100.10.in-addr.arpa, PTR, NXDOMAIN
+            66.200.100.10.in-addr.arpa, PTR, NXDOMAIN
+            1.2.0.192.in-addr.arpa, PTR, forwarded
+            """)
+    void answersOnTheDefaultNetwork(String name, String type, String expected) {
+        assertEquals(expected, resolve(name, type));
+    }
+
+    @Test
+    void resolvesANameThatIsTooLongForGossip() {
+        assertEquals("10.100.1.3", resolve(LONG, "A"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            10.100.200.2, db, 10.100.200.66
+            10.100.200.2, app, forwarded
+            10.100.0.3 10.100.200.2, db, 10.100.200.66
+            10.100.0.3 10.100.200.2, db.warren, 10.100.1.3
+            10.100.0.3 10.100.200.2, api.v2, 10.100.1.4
+            169.254.1.1, db, 10.100.1.3
+            169.254.1.1, blue-db, 10.100.200.66
+            172.18.0.2, db, forwarded
+            """)
+    void aClientSeesOnlyItsOwnNetworks(String client, String name, String expected) {
+        assertEquals(expected, send(client, name, "A").join());
+    }
+
+    @Test
+    void honoursLinksAndNamesOnOtherDockerNetworks() {
+        here.set(
+                0,
+                docker(
+                        APP,
+                        new ContainerNames(
+                                "app",
+                                List.of(),
+                                "warren",
+                                true,
+                                Map.of("web", "api.v2"),
+                                Set.of("db"))));
+        assertEquals("10.100.1.4", resolve("web", "A"));
+        assertEquals("forwarded", resolve("db", "A"));
+        assertEquals("10.100.1.3", resolve("db.warren", "A"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AUTO, false, true", "ON, true, true", "OFF, false, false"})
+    void oneSettingControlsAaaaRecords(Ipv6Answers setting, boolean shortName, boolean fullName) {
+        ipv6 = setting;
+        String address = ipv6Of("10.100.1.3").toString();
+        assertEquals(shortName ? address : "", resolve("db", "AAAA"));
+        assertEquals(shortName ? address : "", resolve("db.warren", "AAAA"));
+        assertEquals(fullName ? address : "", resolve("db.warren.internal", "AAAA"));
+    }
+
+    @Test
+    void resolvesIpv6AddressesInReverse() {
+        StringBuilder reverse = new StringBuilder("ip6.arpa");
+        for (byte each : ipv6Of("10.100.1.3").toBytes()) {
+            reverse.insert(0, "%x.%x.".formatted(each & 15, (each >> 4) & 15));
+        }
+        assertEquals("db.warren.", resolve(reverse.toString(), "PTR"));
+        assertEquals("db.warren.internal.", send("169.254.1.1", reverse.toString(), "PTR").join());
+    }
+
+    @Test
+    void localAndRemoteReplicasComeFirstEquallyOften() {
+        long local =
+                IntStream.range(0, 400)
+                        .filter(_ -> resolve("web", "A").equals("10.100.0.2 10.100.1.2"))
+                        .count();
+        assertEquals(200, (double) local, 60);
+    }
+
+    @Test
+    void unhealthyReplicasAndDeadNodesAreALastResort() {
+        there.set(0, unhealthyWeb("10.100.1.2"));
+        assertEquals("10.100.0.2", resolve("web", "A"));
+        here.set(1, unhealthyWeb("10.100.0.2"));
+        assertEquals(2, resolve("web", "A").split(" ", -1).length);
+        peerState = MemberState.DEAD;
+        assertEquals("10.100.0.2", resolve("web", "A"));
+        assertEquals("10.100.1.3", resolve("db", "A"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {DnsHeader.NXDOMAIN, DnsHeader.SERVFAIL, DnsHeader.NOERROR})
+    void aDenialWaitsForAStartingContainer(int code) {
+        upstream = query -> query.respond(code);
+        there.set(0, unnamed("10.100.1.2"));
+        var found = send(APP, "late", "A");
+        var missing = send(APP, "missing.warren.internal", "A");
+        assertFalse(found.isDone() || missing.isDone());
+        assertEquals("10.100.1.3", resolve("db", "A"));
+        assertTrue(send(BLUE, "late", "A").isDone(), "other networks do not wait");
+        there.set(0, docker("10.100.1.2", "late"));
+        assertEquals("10.100.1.2", found.join());
+        assertEquals("NXDOMAIN", missing.join());
+    }
+
+    @Test
+    void aStartingContainerIsNotOfferedByIpv6AndItsOwnQueriesWait() {
+        here.set(1, unnamed("10.100.0.2"));
+        upstream =
+                query ->
+                        DnsQuery.of(query.name(), DnsQuery.AAAA, false)
+                                .respondWithAddresses(List.of(ipv6Of("10.100.0.2")));
+        var about = send(APP, "v4", "AAAA");
+        var from = send("10.100.0.2", "db.warren", "A");
+        here.set(1, docker("10.100.0.2", "v4"));
+        assertEquals("", about.join());
+        assertEquals("10.100.1.3", from.join());
+    }
+
+    @Test
+    void deniesNothingUntilItHasSynchronized() {
+        synced = false;
+        maxDelay = Duration.ZERO;
+        assertEquals("SERVFAIL", send(APP, "missing.warren.internal", "A").join());
+        assertEquals("10.100.1.3", resolve("db", "A"));
+    }
+
+    @Test
+    void stopsWaitingForAContainerThatIsNeverNamed() {
+        List<Container> stuck = List.of(unnamed(APP));
+        LocalNames first = LocalNames.NONE.next(stuck, null, 0);
+        assertEquals(1, first.published().size());
+        assertEquals(List.of(), first.next(stuck, null, TimeUnit.MINUTES.toNanos(1)).published());
+    }
+}
