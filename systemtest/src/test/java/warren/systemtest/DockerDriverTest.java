@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -12,14 +16,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 import warren.lab.Await;
+import warren.lab.Command;
 import warren.lab.Docker;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
 /// The driver and the event stream on one node, with a real Docker on a non-default socket.
+/// The host has IPv6 disabled.
 @Tag("root")
 final class DockerDriverTest {
     private static final String HOST = "unix:///run/other.sock";
+    private static final String CREATE =
+            "docker network create --driver warren --ipam-driver warren --subnet ";
 
     @AutoClose private static Lan lan;
     @AutoClose private static Docker docker;
@@ -30,6 +38,7 @@ final class DockerDriverTest {
         lan = new Lan();
         node = Dist.node(lan, "a", 1);
         node.machine().export("DOCKER_HOST", HOST);
+        sh("sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1");
         docker = new Docker(node.machine());
         docker.start("--host=" + HOST);
         node.init();
@@ -65,6 +74,127 @@ final class DockerDriverTest {
                                 .filter(it -> it.path("title").stringValue().equals(name))
                                 .anyMatch(it -> it.path(field).toString().contains(text)),
                 () -> records.get() + node.log());
+    }
+
+    private static String address(String name) {
+        return sh(
+                "docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "
+                        + name);
+    }
+
+    private static void assertReaches(String from, String to) {
+        docker.exec(from, "ping", "-c1", "-w20", address(to)).orFail();
+    }
+
+    @Test
+    void containersKeepTheirAddresses() {
+        run("one", "--network=warren");
+        run("two", "--network=warren", "--restart=always");
+        awaitRecord("two", "network", "warren");
+        List<String> before = List.of(address("one"), address("two"));
+        sh("docker stop one; docker restart two");
+        assertEquals(before.getLast(), address("two"));
+        run("new", "--network=warren");
+        sh("docker stop two; docker start one; docker start two");
+        assertEquals(before, List.of(address("one"), address("two")));
+        sh("kill -9 $(docker inspect -f '{{.State.Pid}}' two)");
+        Await.until(
+                "the restart policy applies",
+                () ->
+                        sh("docker inspect -f '{{.RestartCount}} {{.State.Status}}' two")
+                                .equals("1 running"));
+        assertEquals(before.getLast(), address("two"));
+        assertReaches("one", "two");
+    }
+
+    @Test
+    @Tag("long")
+    void unsupportedAddressOptionsAreRefused() {
+        for (String option :
+                List.of(
+                        "--ip-range 10.100.201.0/25",
+                        "--gateway 10.100.201.1",
+                        "--aux-address x=10.100.201.1")) {
+            Command.Result result =
+                    node.machine().run("sh", "-c", CREATE + "10.100.201.0/24 red " + option);
+            assertTrue(
+                    result.err().contains(option.split(" ", 2)[0] + " is not supported"),
+                    result.toString());
+        }
+        sh(CREATE + "10.100.201.0/24 red");
+        run("notLeaked", "--network=red", "--ip=10.100.201.1");
+    }
+
+    @Test
+    @Tag("long")
+    void anInternalNetworkHasNoDefaultRoute() {
+        sh(CREATE + "10.100.200.0/24 --internal back");
+        run("one", "--network=back");
+        run("two", "--network=back");
+        assertReaches("one", "two");
+        assertEquals("", sh("docker exec one ip route show default"));
+        awaitRecord("two", "network", "back");
+    }
+
+    @Test
+    @Tag("long")
+    void containersMayDisableIpv6() {
+        run("peer", "--network=warren");
+        for (String scope : List.of("all", "default")) {
+            run(
+                    scope + "-off",
+                    "--network=warren",
+                    "--sysctl=net.ipv6.conf." + scope + ".disable_ipv6=1");
+            assertReaches(scope + "-off", "peer");
+        }
+        sh("docker network disconnect warren all-off; docker network connect warren all-off");
+        assertReaches("all-off", "peer");
+        run(
+                "endpoint",
+                "--network=name=warren,driver-opt=com.docker.network.endpoint.sysctls=net.ipv6.conf.IFNAME.disable_ipv6=1");
+        assertReaches("endpoint", "peer");
+        assertEquals("", sh("docker exec endpoint ip -6 address show scope global"));
+    }
+
+    @Test
+    @Tag("long")
+    void theAgentReconnectsAfterDockerRestarts() {
+        run("kept", "--network=warren", "--restart=always");
+        awaitRecord("kept", "network", "warren");
+        String before = address("kept");
+        docker.stop();
+        docker.start("--host=" + HOST);
+        sh("docker rename kept renamed");
+        awaitRecord("renamed", "address", '"' + before + '"');
+    }
+
+    @Test
+    @Tag("long")
+    void composeKeepsItsSetOfAddresses() {
+        run("bystander", "--network=warren");
+        node.machine()
+                .write(
+                        "/run/compose.yaml",
+                        """
+    services:
+      db: &service
+        image: empty
+        container_name: db
+        command: sleep infinity
+        stop_signal: KILL
+        volumes: ["/bin:/bin:ro", "/lib:/lib:ro", "/lib64:/lib64:ro", "/usr:/usr:ro"]
+      app: {<<: *service, container_name: app, depends_on: [db]}
+    networks:
+      default: {name: warren, external: true}
+    """);
+        sh("docker compose -f /run/compose.yaml up -d");
+        awaitRecord("app", "network", "warren");
+        // As on a bridge, containers that start together can swap addresses before Docker 29.
+        Set<String> before = Set.of(address("db"), address("app"));
+        for (String command : List.of("restart", "up -d --force-recreate")) {
+            sh("docker compose -f /run/compose.yaml " + command);
+            assertEquals(before, Set.of(address("db"), address("app")), command);
+        }
     }
 
     @Test

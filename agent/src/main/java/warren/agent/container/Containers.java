@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -19,6 +20,7 @@ import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -48,6 +50,7 @@ public final class Containers {
 
     private final StateDirectory directory;
     private final ContainerFile file;
+    private final Leases leases;
     private final Plug plug;
     private final ClusterId cluster;
     private final OverlayNetwork network;
@@ -67,6 +70,7 @@ public final class Containers {
             throws IOException {
         this.directory = directory;
         this.file = new ContainerFile(directory);
+        this.leases = new Leases(directory, network);
         this.plug = plug;
         this.cluster = cluster;
         this.network = network;
@@ -253,6 +257,30 @@ public final class Containers {
                 : allocation;
     }
 
+    /// Like [#hold], for the first free address of `preferred`. Failing that, it avoids leased
+    /// addresses
+    /// while the node's blocks have others.
+    public AddressPlan.Allocation holdPreferred(
+            String name,
+            ContainerNetwork within,
+            List<IpAddress> preferred,
+            Collection<Member> others,
+            long nowNanos)
+            throws IOException {
+        IpAddress choice = plan.suggest(within, preferred, leases.addresses(), others, nowNanos);
+        return hold(name, within.wish(choice), others, nowNanos);
+    }
+
+    /// The leases on a network whose addresses are not in use here, oldest first.
+    public List<Lease> leases(ContainerNetwork within) {
+        Set<IpAddress> used = Set.copyOf(plan.allocations().values());
+        return leases.all().stream()
+                .filter(
+                        lease ->
+                                within.isUsable(lease.address()) && !used.contains(lease.address()))
+                .toList();
+    }
+
     /// A message that calls containers what people call them.
     public String titled(String message) {
         String titled = message;
@@ -407,6 +435,9 @@ public final class Containers {
             plug.unplug(container);
             attached.remove(name);
             file.save(attached.values());
+            if (container.namespace() == null) {
+                leases.remember(container);
+            }
             LOG.log(
                     Level.INFO,
                     "container detached name={0} address={1}",

@@ -9,9 +9,11 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -36,8 +38,14 @@ public final class DockerEngine implements AutoCloseable {
 
     private static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
 
+    /// Private, so that only root can connect, and under `/run/docker`, which the Docker snap's
+    /// AppArmor profile allows.
+    private static final Path SOCKET_DIRECTORY = Path.of("/run/docker", NAME);
+
+    private static final Path SOCKET = SOCKET_DIRECTORY.resolve("driver.sock");
+
     private final Host host;
-    private final Path socket;
+    private final Executor background = Executors.newVirtualThreadPerTaskExecutor();
     private final NodeFiles files;
     private final ClusterDescriptor cluster;
     private final Attachments attachments;
@@ -57,24 +65,25 @@ public final class DockerEngine implements AutoCloseable {
     /// Replaced under the lock.
     private volatile @Nullable Watching watching;
 
-    /// @param socket where to answer Docker, in a private directory
     /// @param apiSocket the `docker-socket` setting
     public DockerEngine(
             Host host,
-            Path socket,
             NodeFiles files,
             ClusterDescriptor cluster,
             Attachments attachments,
             NetworkReplica replica,
             @Nullable Path apiSocket) {
         this.host = host;
-        this.socket = socket;
         this.files = files;
         this.cluster = cluster;
         this.attachments = attachments;
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
         this.networks = new DockerNetworks(docker, cluster, replica);
-        this.plugin = new DockerPlugin(attachments, cluster);
+        this.plugin =
+                new DockerPlugin(
+                        attachments,
+                        cluster,
+                        new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT));
     }
 
     /// Serves Docker where a user had enabled that.
@@ -220,17 +229,20 @@ public final class DockerEngine implements AutoCloseable {
                     new DockerWatch(
                             docker,
                             attachments,
-                            Executors.newVirtualThreadPerTaskExecutor(),
+                            background,
                             this::wakeLoop,
                             this::reconcileNetworks);
-            server = JsonServer.start(socket, routing -> routing.any(this::answer));
+            Files.createDirectories(SOCKET_DIRECTORY);
+            Files.setPosixFilePermissions(
+                    SOCKET_DIRECTORY, PosixFilePermissions.fromString("rwx------"));
+            server = JsonServer.start(SOCKET, routing -> routing.any(this::answer));
             Loop loop = host.loop("docker", watch);
             watching = new Watching(watch, loop);
             loop.start();
         }
         Files.createDirectories(PLUGIN.getParent());
         Files.deleteIfExists(PLUGIN);
-        Files.createSymbolicLink(PLUGIN, socket);
+        Files.createSymbolicLink(PLUGIN, SOCKET);
     }
 
     private void stop() throws IOException {
@@ -249,6 +261,8 @@ public final class DockerEngine implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         watching = null;
+        Files.deleteIfExists(SOCKET);
+        Files.deleteIfExists(SOCKET_DIRECTORY);
     }
 
     private void answer(ServerRequest request, ServerResponse response) throws IOException {

@@ -6,9 +6,12 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -28,7 +31,7 @@ import warren.net.IpPrefix;
 ///
 /// For a container that starts, Docker asks for an address, creates an endpoint with it, joins the
 /// endpoint to a sandbox, and moves the interface there. It gives everything back when the
-/// container stops. It never tells which container it is.
+/// container stops.
 final class DockerPlugin {
     private static final Logger LOG = System.getLogger(DockerPlugin.class.getName());
 
@@ -36,15 +39,20 @@ final class DockerPlugin {
     private static final String KEY = "(docker) ";
 
     /// As many digits of an id as Docker itself shows.
-    static final int ID_LENGTH = 12;
+    private static final int ID_LENGTH = 12;
 
     /// The address space of our pools.
     private static final String SPACE = "warren";
 
     private final Attachments attachments;
     private final ClusterDescriptor cluster;
+    private final LeaseMatcher leases;
 
-    DockerPlugin(Attachments attachments, ClusterDescriptor cluster) {
+    /// Endpoints with IPv6 disabled. Docker says so in CreateEndpoint, but not in Join.
+    private final Set<String> ipv4Only = ConcurrentHashMap.newKeySet();
+
+    DockerPlugin(Attachments attachments, ClusterDescriptor cluster, LeaseMatcher leases) {
+        this.leases = leases;
         this.attachments = attachments;
         this.cluster = cluster;
     }
@@ -65,7 +73,7 @@ final class DockerPlugin {
         try {
             return answer(method, JsonMapper.shared().readTree(request));
         } catch (JacksonException e) {
-            return refusal(method, "not understood: " + e.getOriginalMessage());
+            return refusal(method, "malformed request: " + e.getOriginalMessage());
         } catch (IOException | IllegalArgumentException e) {
             return refusal(method, String.valueOf(e.getMessage()));
         }
@@ -73,7 +81,7 @@ final class DockerPlugin {
 
     /// Network drivers say `Err`, IPAM drivers `Error`.
     private static String refusal(String method, String reason) {
-        LOG.log(Level.WARNING, "refused to Docker call={0} reason={1}", method, reason);
+        LOG.log(Level.WARNING, "Docker request rejected call={0} reason={1}", method, reason);
         return JsonMapper.shared().writeValueAsString(Map.of("Err", reason, "Error", reason));
     }
 
@@ -92,7 +100,11 @@ final class DockerPlugin {
             case "NetworkDriver.CreateNetwork" -> createNetwork(request);
             case "NetworkDriver.CreateEndpoint" -> createEndpoint(request);
             case "NetworkDriver.Join" -> join(request);
-            case "NetworkDriver.Leave", "NetworkDriver.DeleteEndpoint" -> leave(request);
+            case "NetworkDriver.Leave" -> leave(request);
+            case "NetworkDriver.DeleteEndpoint" -> {
+                ipv4Only.remove(endpoint(request));
+                yield leave(request);
+            }
             case "NetworkDriver.EndpointOperInfo" -> "{\"Value\":{}}";
             default -> "{}"; // nothing to do, as for DeleteNetwork
         };
@@ -109,6 +121,11 @@ final class DockerPlugin {
                     (wanted.isEmpty() ? "choose a --subnet: " : "cannot use " + wanted + ": ")
                             + cluster.network().networks());
         }
+        String range = request.path("SubPool").stringValue("");
+        if (!range.isEmpty() && !range.equals(wanted)) {
+            throw new IllegalArgumentException(
+                    "--ip-range is not supported: nodes divide the subnet among themselves; use --ip for a fixed address");
+        }
         return """
         {"PoolID":"%1$s","Pool":"%1$s","Data":{"com.docker.network.gateway":"%2$s/32"}}"""
                 .formatted(wanted, NodeNetwork.GATEWAY_IPV4);
@@ -123,11 +140,23 @@ final class DockerPlugin {
         IpPrefix pool = IpPrefix.parse(request.path("PoolID").stringValue(""));
         // Which endpoint it is for comes with the next call.
         String key = key(UUID.randomUUID().toString().replace("-", ""));
-        IpAddress address =
-                attachments.reserve(
-                        key,
-                        network(pool)
-                                .wish(wanted.isEmpty() ? null : IpPrefix.parse(wanted).address()));
+        JsonNode options = request.path("Options");
+        if (options.path("RequestAddressType")
+                .stringValue("")
+                .equals("com.docker.network.gateway")) {
+            throw new IllegalArgumentException(
+                    "--gateway is not supported: Warren uses a link-local gateway on each node");
+        }
+        ContainerNetwork network = network(pool);
+        IpAddress address;
+        if (wanted.isEmpty()) {
+            String name = options.path("com.docker.network.endpoint.name").stringValue("");
+            address =
+                    attachments.reservePreferred(
+                            key, network, leases.match(name, attachments.leases(network)));
+        } else {
+            address = attachments.reserve(key, network.wish(IpPrefix.parse(wanted).address()));
+        }
         return "{\"Address\":\"%s/32\",\"Data\":{}}".formatted(address);
     }
 
@@ -155,9 +184,13 @@ final class DockerPlugin {
     /// Refuses networks with addresses of Docker's own, which no other node would reach.
     private String createNetwork(JsonNode request) {
         for (JsonNode pool : request.path("IPv4Data")) {
+            if (!pool.path("AuxAddresses").isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--aux-address is not supported: only containers can use overlay addresses");
+            }
             if (!pool.path("AddressSpace").stringValue("").equals(SPACE)) {
                 throw new IllegalArgumentException(
-                        "use the network that `warren docker enable` makes, or make a separate one"
+                        "use the network that `warren docker enable` creates, or create an isolated one"
                                 + " on each node with --driver warren --ipam-driver warren --subnet"
                                 + " SUBNET: "
                                 + cluster.network().networks());
@@ -174,13 +207,31 @@ final class DockerPlugin {
             throw new IllegalArgumentException("no address is reserved as " + address);
         }
         attachments.rename(key, endpoint(request));
-        // Docker refuses a MAC address where it has told one, and shows none that it does not know.
-        String mac =
-                wanted.path("MacAddress").stringValue("").isEmpty()
-                        ? "\"MacAddress\":\"%s\",".formatted(mac(address))
-                        : "";
-        return "{\"Interface\":{%s\"AddressIPv6\":\"%s/128\"}}"
-                .formatted(mac, NodeAddress.container(cluster.id(), address));
+        Map<String, String> assigned = new LinkedHashMap<>();
+        // Docker rejects a MAC address from the driver if the user has chosen one.
+        if (wanted.path("MacAddress").stringValue("").isEmpty()) {
+            assigned.put("MacAddress", mac(address));
+        }
+        if (disablesIpv6(request.path("Options"))) {
+            ipv4Only.add(endpoint(request));
+        } else {
+            assigned.put("AddressIPv6", NodeAddress.container(cluster.id(), address) + "/128");
+        }
+        return JsonMapper.shared().writeValueAsString(Map.of("Interface", assigned));
+    }
+
+    /// Docker applies an endpoint's sysctls in order, before it adds the routes.
+    private static boolean disablesIpv6(JsonNode options) {
+        boolean disabled = false;
+        for (String sysctl :
+                options.path("com.docker.network.endpoint.sysctls")
+                        .stringValue("")
+                        .split(",", -1)) {
+            if (sysctl.matches("net[.]ipv6[.]conf[.][^.]+[.]disable_ipv6=.*")) {
+                disabled = !sysctl.matches(".*= *0+ *");
+            }
+        }
+        return disabled;
     }
 
     /// Locally administered, and another for each address.
@@ -202,11 +253,13 @@ final class DockerPlugin {
         List<IpAddress> gateways = NodeNetwork.gateways(network);
         List<IpPrefix> prefixes = network.prefixes(cluster.id());
         return """
-        {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s,%s]}"""
+        {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s%s]}"""
                 .formatted(
                         container.interfaceName(),
                         routes(gateways.getFirst(), prefixes.getFirst()),
-                        routes(gateways.getLast(), prefixes.getLast()));
+                        ipv4Only.contains(endpoint(request))
+                                ? ""
+                                : "," + routes(gateways.getLast(), prefixes.getLast()));
     }
 
     /// The gateway is on the link (type 1), and the prefix behind it (type 0).

@@ -132,7 +132,6 @@ final class NodeParts {
         this.docker =
                 new DockerEngine(
                         host,
-                        config.runDirectory().resolve("docker.sock"),
                         files,
                         node.cluster(),
                         attachments,

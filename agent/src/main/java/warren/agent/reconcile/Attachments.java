@@ -17,11 +17,13 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
+import warren.agent.container.Lease;
 import warren.agent.host.Host;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.loop.Loop;
 import warren.agent.member.GossipLoop;
 import warren.cluster.address.AddressPlan;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
@@ -161,6 +163,18 @@ public final class Attachments {
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(String key, @Nullable IpPrefix wanted) throws IOException {
         return await(() -> containers.hold(key, wanted, members(), host.nanoTime()));
+    }
+
+    /// See [Containers#holdPreferred].
+    public IpAddress reservePreferred(
+            String key, ContainerNetwork within, List<IpAddress> preferred) throws IOException {
+        return await(
+                () -> containers.holdPreferred(key, within, preferred, members(), host.nanoTime()));
+    }
+
+    /// See [Containers#leases].
+    public List<Lease> leases(ContainerNetwork within) throws IOException {
+        return reconciler.ask(() -> containers.leases(within));
     }
 
     /// The address of each key, those of users included.

@@ -2,14 +2,18 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.container.ContainerNames;
 import warren.control.ContainerStatus;
 
 /// What the agent answers Docker, as Docker asks it. The machine is in memory, and there is no
@@ -150,6 +154,63 @@ class DockerPluginTest extends PluginTest {
         assertTrue(taken(address).contains("in use"));
         release(address);
         assertEquals("{\"Address\":\"" + address + "/32\",\"Data\":{}}", taken(address));
+    }
+
+    private String addressOf(String name) throws IOException {
+        String answer =
+                ask(
+                        "IpamDriver.RequestAddress",
+                        """
+    {"PoolID":"10.100.0.0/16","Options":{"com.docker.network.endpoint.name":"%s"}}"""
+                                .formatted(name));
+        return JsonMapper.shared()
+                .readTree(answer)
+                .required("Address")
+                .stringValue()
+                .replace("/32", "");
+    }
+
+    private String runAndStop(String name) throws IOException {
+        String address = addressOf(name);
+        create(address);
+        join();
+        attachments().setNames(Map.of("(docker) 43e2ad92bc72", ContainerNames.of(name)));
+        leave("NetworkDriver.Leave");
+        release(address);
+        return address;
+    }
+
+    @Test
+    void aNamedContainerGetsItsAddressBackAfterAnAgentRestart() throws IOException {
+        String web = runAndStop("web");
+        String db = runAndStop("db");
+        agent.restart();
+        assertFalse(List.of(web, db).contains(addressOf("new")));
+        assertEquals(db, addressOf("db"));
+        assertEquals(web, addressOf("web"));
+    }
+
+    @Test
+    void aLeaseYieldsToAStaticAddress() throws IOException {
+        String web = runAndStop("web");
+        assertTrue(taken(web).contains(web + "/32"));
+        assertNotEquals(web, addressOf("web"));
+    }
+
+    @Test
+    void anEndpointWithoutIpv6GetsNoIpv6AddressOrRoute() throws IOException {
+        String created =
+                ask(
+                        "NetworkDriver.CreateEndpoint",
+                        """
+    {"EndpointID":"%s","Interface":{"Address":"%s/32","MacAddress":"02:00:00:00:00:01"},
+     "Options":{"com.docker.network.endpoint.sysctls":
+       "net.ipv4.conf.IFNAME.forwarding=0,net.ipv6.conf.ifname.disable_ipv6=1"}}"""
+                                .formatted(ENDPOINT, address()));
+        assertEquals("{\"Interface\":{}}", created);
+        assertEquals(
+                List.of("169.254.1.1/32", "10.100.0.0/16"),
+                JsonMapper.shared().readTree(join()).findValuesAsString("Destination"));
     }
 
     private String taken(String address) throws IOException {

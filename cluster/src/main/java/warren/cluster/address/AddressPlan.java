@@ -173,6 +173,43 @@ public final class AddressPlan {
         return allocateAny(name, within, new OthersClaims(network, others), nowNanos);
     }
 
+    /// Chooses a free address in this node's usable blocks, without allocating it.
+    ///
+    /// @param preferred tried first, in order
+    /// @param spared not chosen unless preferred
+    /// @return null if there is none
+    public @Nullable IpAddress suggest(
+            ContainerNetwork within,
+            List<IpAddress> preferred,
+            Set<IpAddress> spared,
+            Collection<Member> others,
+            long nowNanos) {
+        List<IpPrefix> usable =
+                blocks(within).stream()
+                        .filter(
+                                block ->
+                                        Objects.requireNonNull(claims.get(block))
+                                                .isUsable(nowNanos))
+                        .toList();
+        Set<IpAddress> avoided = new OthersClaims(network, others).singles();
+        avoided.addAll(allocations.values());
+        for (IpAddress address : preferred) {
+            if (!avoided.contains(address)
+                    && within.isUsable(address)
+                    && usable.stream().anyMatch(block -> block.contains(address))) {
+                return address;
+            }
+        }
+        avoided.addAll(spared);
+        for (IpPrefix block : usable) {
+            IpAddress free = free(block, avoided);
+            if (free != null) {
+                return free;
+            }
+        }
+        return null;
+    }
+
     /// Why no further container can get an address of the common network; null if one can, at once
     /// or soon.
     public Allocation.@Nullable Refused exhaustion(Collection<Member> others) {

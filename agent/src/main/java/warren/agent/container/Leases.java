@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.container;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+import warren.agent.store.StateDirectory;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// `leases.json`: the most recent leases, oldest first. They are only hints, so a failure to read
+/// or write them stops nothing. Confined to the reconcile loop.
+final class Leases {
+    private static final Logger LOG = System.getLogger(Leases.class.getName());
+    private static final String FILE = "leases.json";
+    private static final int LIMIT = 1024;
+
+    private final StateDirectory directory;
+    private final OverlayNetwork network;
+    private final List<Lease> leases = new ArrayList<>();
+
+    Leases(StateDirectory directory, OverlayNetwork network) {
+        this.directory = directory;
+        this.network = network;
+        try {
+            byte[] saved = directory.read(FILE);
+            if (saved != null) {
+                JsonMapper.shared()
+                        .readTree(saved)
+                        .forEachEntry(
+                                (address, owner) ->
+                                        leases.add(
+                                                new Lease(
+                                                        IpAddress.parse(address),
+                                                        owner.stringValue(""))));
+            }
+        } catch (IOException | JacksonException | IllegalArgumentException e) {
+            LOG.log(Level.WARNING, "cannot read address leases reason={0}", e.getMessage());
+        }
+    }
+
+    List<Lease> all() {
+        return List.copyOf(leases);
+    }
+
+    Set<IpAddress> addresses() {
+        return leases.stream().map(Lease::address).collect(Collectors.toSet());
+    }
+
+    /// Records the address of a container that has just been detached.
+    void remember(Container container) {
+        IpAddress address = container.address();
+        String owner = container.isUnnamed() ? "" : container.title();
+        leases.removeIf(
+                old ->
+                        old.address().equals(address)
+                                || (old.owner().equals(owner)
+                                        && network.around(old.address())
+                                                .equals(network.around(address))));
+        leases.add(new Lease(address, owner));
+        if (leases.size() > LIMIT) {
+            leases.removeFirst();
+        }
+        Map<String, String> json = new LinkedHashMap<>();
+        leases.forEach(lease -> json.put(lease.address().toString(), lease.owner()));
+        try {
+            directory.write(FILE, JsonMapper.shared().writeValueAsBytes(json));
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot save address leases reason={0}", e.getMessage());
+        }
+    }
+}
