@@ -75,7 +75,7 @@ final class DockerClient implements DockerApi {
         try (http) {
             UnixHttp.Response response =
                     http.send(method, path, body.getBytes(StandardCharsets.UTF_8));
-            return new Answer(response.status(), DockerFields.read(response.body()));
+            return new Answer(response.status(), DockerFields.read(path, response.body()));
         } catch (IOException | JacksonException e) {
             throw failure(method + " " + path, e);
         }

@@ -26,8 +26,6 @@ final class DockerFields extends TokenFilter {
                     "HostConfig",
                     "IPAM",
                     "Internal",
-                    "Labels",
-                    LocalNetwork.LABEL,
                     "DNSNames",
                     "Health",
                     "Links",
@@ -53,6 +51,17 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
+    /// Only a network's labels are read: a container's come from its image.
+    private static final TokenFilter NETWORK =
+            new TokenFilter() {
+                @Override
+                public @Nullable TokenFilter includeProperty(String name) {
+                    return name.equals("Labels")
+                            ? TokenFilter.INCLUDE_ALL
+                            : FILTER.includeProperty(name);
+                }
+            };
+
     private DockerFields() {}
 
     @Override
@@ -63,13 +72,14 @@ final class DockerFields extends TokenFilter {
         return FIELDS.contains(name) ? this : null;
     }
 
-    /// @return missing if there is nothing
-    static JsonNode read(InputStream json) {
+    /// Reads the response to a request for `path`; missing if it is empty.
+    static JsonNode read(String path, InputStream json) {
+        TokenFilter filter = path.startsWith("/networks") ? NETWORK : FILTER;
         JsonMapper mapper = JsonMapper.shared();
         try (JsonParser all = mapper.createParser(json);
                 JsonParser some =
                         new FilteringParserDelegate(
-                                all, FILTER, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true)) {
+                                all, filter, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true)) {
             JsonNode read = mapper.readTree(some);
             return read == null ? MissingNode.getInstance() : read;
         }

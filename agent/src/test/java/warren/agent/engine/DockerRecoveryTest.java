@@ -102,14 +102,20 @@ class DockerRecoveryTest extends PluginTest {
                 """
                 [{"Id":"5a","Names":["/web"],"State":"running",\
                 "NetworkSettings":{"Networks":{"Labels":{"EndpointID":"43"}}}},{"Id":"5b"}]""",
-                DockerFields.read(new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)))
+                DockerFields.read(
+                                "/containers/json",
+                                new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)))
                         .toString());
         String error = "{\"message\":\"no such network\"}";
         assertEquals(
                 error,
-                DockerFields.read(new ByteArrayInputStream(error.getBytes(StandardCharsets.UTF_8)))
+                DockerFields.read(
+                                "/containers/json",
+                                new ByteArrayInputStream(error.getBytes(StandardCharsets.UTF_8)))
                         .toString());
-        assertTrue(DockerFields.read(new ByteArrayInputStream(new byte[0])).isMissingNode());
+        assertTrue(
+                DockerFields.read("/containers/json", new ByteArrayInputStream(new byte[0]))
+                        .isMissingNode());
     }
 
     /// As Docker 20.10 and 28 say it, with and without a file where the agent had its socket.

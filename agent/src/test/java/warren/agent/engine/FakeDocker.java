@@ -62,11 +62,17 @@ final class FakeDocker implements DockerApi {
         if (answer.isEmpty()) {
             throw new IOException("timed out");
         }
-        return new Answer(200, read(answer));
+        return new Answer(200, read(path, answer));
     }
 
+    /// Parses JSON that describes networks.
     static JsonNode read(String json) {
-        return DockerFields.read(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
+        return read("/networks", json);
+    }
+
+    private static JsonNode read(String path, String json) {
+        return DockerFields.read(
+                path, new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     void containers(String... all) {
