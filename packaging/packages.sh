@@ -22,6 +22,7 @@ package_of() {
         ping) echo iputils-ping ;;
         wg | wg-quick) echo wireguard-tools ;;
         nft) echo nftables ;;
+        musl-gcc) echo musl-tools ;;
         dig) echo bind9-dnsutils ;;
         ps | sysctl) echo procps ;;
         depmod) echo kmod ;;

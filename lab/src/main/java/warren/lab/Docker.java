@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.lab;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ public final class Docker implements AutoCloseable {
     private final Machine machine;
     private final String group;
     private @Nullable Running daemon;
+    private boolean hasEmptyImage;
 
     public Docker(Machine machine) {
         this.machine = machine;
@@ -48,13 +50,6 @@ public final class Docker implements AutoCloseable {
                 machine.start(machine.file("/run/docker.log"), line.toArray(String[]::new));
         daemon = dockerd;
         dockerd.await("it answers", Duration.ofMinutes(1), () -> docker("version").exit() == 0);
-        // A control group of its own, as systemd gives it.
-        machine.sh(
-                """
-                all=/sys/fs/cgroup/unified; [ -e $all ] || all=/sys/fs/cgroup
-                mkdir -p $all/%1$s-daemon; cat /run/docker.pid >$all/%1$s-daemon/cgroup.procs
-                """
-                        .formatted(group));
     }
 
     public void suspendDuring(Runnable work) {
@@ -82,17 +77,60 @@ public final class Docker implements AutoCloseable {
     ///
     /// @param options options of `docker run`
     public void run(String name, List<String> options, String... command) {
-        machine.sh(
-                "docker image inspect empty >/dev/null 2>&1"
-                        + " || tar -c -C / --no-recursion tmp | docker import - empty");
-        List<String> line = new ArrayList<>(List.of("run", "--detach", "--name", name));
+        List<String> detached = new ArrayList<>(List.of("--detach", "--name", name));
+        detached.addAll(options);
+        runAttached(detached, command).orFail();
+    }
+
+    /// Like [#run], but returns the program's result.
+    public Command.Result runAttached(List<String> options, String... command) {
+        importEmptyImage();
+        List<String> line = new ArrayList<>(List.of("run"));
         line.addAll(options);
         for (String folder : List.of("/bin", "/lib", "/lib64", "/usr")) {
             line.addAll(List.of("--volume", folder + ":" + folder + ":ro"));
         }
         line.add("empty");
         line.addAll(List.of(command));
-        docker(line.toArray(String[]::new)).orFail();
+        return docker(line.toArray(String[]::new));
+    }
+
+    private synchronized void importEmptyImage() {
+        if (!hasEmptyImage) {
+            machine.sh("tar -c -C / --no-recursion tmp | docker import - empty");
+            hasEmptyImage = true;
+        }
+    }
+
+    public Machine machine() {
+        return machine;
+    }
+
+    /// @param template a Go template, such as `{{.State.Pid}}`
+    public String inspect(String container, String template) {
+        return docker("container", "inspect", "--format", template, container)
+                .orFail()
+                .out()
+                .strip();
+    }
+
+    /// The container's IPv4 address on a network.
+    public String address(String container, String network) {
+        return inspect(
+                container,
+                "{{(index .NetworkSettings.Networks `%s`).IPAddress}}".formatted(network));
+    }
+
+    /// The container's network namespace, which a thread of this JVM can enter.
+    public Path namespace(String container) {
+        return machine.file("/proc/" + inspect(container, "{{.State.Pid}}") + "/ns/net");
+    }
+
+    /// Runs a script in a container with `sh -ec`. It must succeed.
+    ///
+    /// @return its output, stripped
+    public String sh(String container, String script) {
+        return exec(container, "sh", "-ec", script).orFail().out().strip();
     }
 
     public Command.Result exec(String name, String... command) {

@@ -21,7 +21,7 @@ public final class WarrenNode {
     public static final String CONFIGURATION = "tunnel = userspace\n";
 
     private final Machine machine;
-    private final String launcher;
+    private String launcher;
     private @Nullable Running agent;
 
     /// @param launcher the path of `warren` on the machine
@@ -53,6 +53,17 @@ public final class WarrenNode {
 
     public void stopAgent(String signal) {
         Objects.requireNonNull(agent).signal(signal);
+    }
+
+    /// Restarts the agent from another installation.
+    public void upgrade(String newLauncher) {
+        stopAgent("TERM");
+        launcher = newLauncher;
+        startAgent();
+    }
+
+    public Running agent() {
+        return Objects.requireNonNull(agent);
     }
 
     /// Ends the tunnel's process, and waits until its interface is gone.
@@ -175,15 +186,9 @@ public final class WarrenNode {
                                 == count);
     }
 
-    /// Waits until `warren status` reports no problem, except that this kernel or `nft` is too old
-    /// for the owned table that redirects Docker's DNS queries.
+    /// Waits until `warren status` reports no problem.
     public void awaitHealthy() {
-        boolean redirects = machine.succeeds("nft", "-c", "table ip wr_probe { flags owner; }");
-        await(
-                "it reports no problem",
-                agent ->
-                        agent.status().problems().stream()
-                                .allMatch(it -> !redirects && it.contains("--dns")));
+        await("it reports no problem", agent -> agent.status().problems().isEmpty());
     }
 
     /// Waits until `warren status` reports a problem that contains these words.

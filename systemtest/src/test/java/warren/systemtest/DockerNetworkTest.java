@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -63,7 +62,7 @@ final class DockerNetworkTest {
         b.join(a);
         a.warren("docker", "enable").orFail();
         b.warren("docker", "enable").orFail();
-        run(onB, "db", "--network-alias=database");
+        run(onB, "db");
         db = address(onB, "db");
     }
 
@@ -121,70 +120,11 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void aContainerOnTheOtherNodeIsFoundByItsNameWithoutAnyOption() {
-        run(onA, "web");
-        for (String name : List.of("db", "db.warren.internal", "database")) {
-            Await.until(
-                    "web finds " + name,
-                    Await.PATIENCE,
-                    () -> lookUp(name).out().startsWith(db + " "),
-                    () -> lookUp(name) + a.machine().sh("nft list ruleset") + a.log());
-        }
-        b.stopAgent("KILL");
-        b.startAgent();
-        for (int i = 0; i < 10; i++) {
-            assertTrue(lookUp("database").out().startsWith(db + " "), "while b's agent starts");
-        }
-        // Such a resolver Docker asks from the host.
-        a.machine().sh("cd /etc; mv resolv.conf before; echo nameserver 127.0.0.53 >resolv.conf");
-        onA.docker("rm", "--force", "web").orFail();
-        run(onA, "web");
-        Await.until("web finds db again", () -> lookUp("db").out().startsWith(db + " "));
-        a.stopAgent("KILL");
-        Await.until(
-                "Docker's containers ask the host's resolvers again",
-                () -> !a.machine().sh("nft list tables").contains("warren-dns"));
-        a.startAgent();
-        Await.until("web finds db again", () -> lookUp("db").out().startsWith(db + " "));
-        a.machine().sh("mv /etc/before /etc/resolv.conf");
-    }
-
-    /// As `status` advises where Docker's questions cannot be told from others.
-    @Test
-    void aContainerMayAskTheNodeByItself() {
-        run(onA, "web", "--dns=169.254.1.1");
-        a.machine().sh("pkill -x nft"); // and with it the table that redirects
-        Await.until("web finds db", () -> lookUp("db").out().startsWith(db + " "));
-    }
-
-    private static Command.Result lookUp(String name) {
-        return lookUp("web", name);
-    }
-
-    private static Command.Result lookUp(String container, String name) {
-        return onA.docker("exec", container, "/usr/bin/getent", "ahostsv4", name);
-    }
-
-    private static boolean onlyFinds(String container, String name, String address) {
-        String found = lookUp(container, name).out();
-        return found.startsWith(address)
-                && found.lines().allMatch(line -> line.startsWith(address));
-    }
-
-    @Test
-    void aRestartedContainerIsThereAgain() {
-        run(onA, "web");
-        onA.docker("restart", "--time=0", "web").orFail();
-        awaitPing(onB, "db", address(onA, "web"));
-        awaitContainersOnA(List.of("web"));
-    }
-
-    @Test
     void anAddressAskedForIsGivenOnceInTheWholeCluster() {
         run(onA, "web", "--ip=10.100.7.7");
         awaitPing(onB, "db", "10.100.7.7");
         Command.Result second =
-                onB.docker("run", "--rm", "--network=warren", "--ip=10.100.7.7", "empty", "true");
+                onB.runAttached(List.of("--rm", "--network=warren", "--ip=10.100.7.7"), "true");
         assertTrue(second.err().contains("10.100.7.7 is in use on node a"), second.toString());
     }
 
@@ -204,7 +144,7 @@ final class DockerNetworkTest {
         createSeparate(onA, "10.100.200.0/24", "blue");
         createSeparate(onB, "10.100.200.0/24", "blue");
         onA.run("one", List.of("--network=blue"), SLEEP);
-        onB.run("two", List.of("--network=blue", "--network-alias=database"), SLEEP);
+        onB.run("two", List.of("--network=blue"), SLEEP);
         run(onA, "web");
         String one = inspect(onA, "one", "blue", "IPAddress");
         String db6 = inspect(onB, "db", "GlobalIPv6Address");
@@ -213,12 +153,6 @@ final class DockerNetworkTest {
                         inspect(onB, "two", "blue", "IPAddress"),
                         inspect(onB, "two", "blue", "GlobalIPv6Address"));
         two.forEach(address -> awaitPing(onA, "one", address));
-        Map<String, String> databases = Map.of("one", two.getFirst() + " ", "web", db + " ");
-        databases.forEach(
-                (container, its) ->
-                        Await.until(
-                                container + " finds that of its own network alone",
-                                () -> onlyFinds(container, "database", its)));
 
         // Docker gives a container routes to its own network alone; this one has a default route.
         a.machine().sh("ip netns add loose");

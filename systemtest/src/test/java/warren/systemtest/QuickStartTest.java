@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.lab.Await;
 import warren.lab.Docker;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
@@ -21,7 +20,7 @@ final class QuickStartTest {
     /// The lab has no registry, so host programs stand in for the README's images.
     private static final String IMAGES =
             """
-            programs="/usr/bin/sleep /usr/bin/ping /usr/bin/getent"
+            programs="/usr/bin/sleep /usr/bin/ping"
             libraries=$(ldd $programs | grep -o '/[^ ]* ' | sort -u)
             tar -ch $programs $libraries | docker import --change 'CMD ["sleep", "1000"]' - redis
             docker tag redis alpine
@@ -43,10 +42,7 @@ final class QuickStartTest {
 
         String token = run(first, blocks.get(0), "").lines().toList().getLast();
         run(second, blocks.get(1), token);
-        List<String> commands = blocks.get(2).lines().toList();
-        run(second, String.join("\n", commands.subList(0, commands.size() - 1)), "");
-        awaitName();
-        String ping = run(second, commands.getLast(), "");
+        String ping = run(second, blocks.get(2), "");
 
         String db = first.machine().sh("docker inspect db");
         String responder =
@@ -62,12 +58,6 @@ final class QuickStartTest {
         node.startAgent();
         docker.start();
         node.machine().sh(IMAGES);
-    }
-
-    /// The README says that a new name can take a few seconds.
-    private void awaitName() {
-        String[] lookUp = {"run", "--rm", "--network=warren", "alpine", "getent", "hosts", "db"};
-        Await.until("db resolves", () -> secondDocker.docker(lookUp).exit() == 0);
     }
 
     private static String run(WarrenNode node, String script, String input) {
