@@ -23,14 +23,14 @@ bench() {
     fi
     what=${1:-primitives}
     case $what in
-        primitives | tunnel | containers | cluster | reconcile) ;;
+        primitives | tunnel | containers | dns | cluster | reconcile) ;;
         nodes | member)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, cluster, reconcile, nodes or member)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes or member)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then
@@ -38,6 +38,7 @@ bench() {
         want_ipsec_mb
     fi
     [[ " $* " != *" --docker "* ]] || need_commands iptables tar
+    [[ $what != dns ]] || need_commands ip iptables mount nft nsenter tar unshare
     [[ $what != reconcile ]] || need_commands ip unshare wg
     maven package -DskipTests || exit 1
     shift
