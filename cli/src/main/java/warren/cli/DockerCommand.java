@@ -3,6 +3,7 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import warren.agent.config.AgentConfig;
 import warren.control.DockerNetwork;
 
 /// `warren docker enable` and `warren docker disable`.
@@ -28,6 +29,12 @@ final class DockerCommand {
     private static int run(Words words, Console console) throws IOException, UsageException {
         boolean enable = isEnable(words.operand(0));
         DockerNetwork network = console.client().docker(enable);
+        if (!System.getenv().getOrDefault("DOCKER_HOST", "").isEmpty()) {
+            console.err()
+                    .println(
+                            "note: the agent does not see this shell's DOCKER_HOST; to use that daemon, set docker-socket in "
+                                    + AgentConfig.FILE);
+        }
         if (words.has(Option.JSON)) {
             console.out().println(network.jsonText());
         } else if (enable) {

@@ -3,6 +3,7 @@ package warren.agent.config;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not a record, so that adding a setting changes no public constructor.
 public final class ServiceSettings {
-    public static final ServiceSettings DEFAULTS = new ServiceSettings(Map.of());
 
     private static final String DNS_IPV6 = "dns-ipv6";
     private static final String DOCKER_SOCKET = "docker-socket";
+
+    public static final ServiceSettings DEFAULTS =
+            new ServiceSettings(Map.of(DNS_IPV6, Ipv6Answers.AUTO));
 
     private final Map<String, Object> values;
 
@@ -22,7 +25,7 @@ public final class ServiceSettings {
     }
 
     public Ipv6Answers dnsIpv6() {
-        return (Ipv6Answers) values.getOrDefault(DNS_IPV6, Ipv6Answers.AUTO);
+        return (Ipv6Answers) Objects.requireNonNull(values.get(DNS_IPV6));
     }
 
     /// Docker's API socket; null if the configuration does not name one.

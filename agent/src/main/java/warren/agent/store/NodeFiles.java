@@ -43,6 +43,7 @@ import warren.net.PublicKey;
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
 /// | `containers.json` | the attached containers                     | reconcile loop          |
+/// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists where Docker is served        | `docker enable`         |
 /// | `cni`             | empty; exists where CNI is enabled          | `cni enable`            |
@@ -57,6 +58,7 @@ public final class NodeFiles {
     private static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     private static final String CONTAINERS = "containers.json";
+    private static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     private static final String DOCKER = "docker";
     private static final String CNI = "cni";
@@ -208,6 +210,7 @@ public final class NodeFiles {
                         NETWORKS,
                         KEY_OWNERS,
                         CONTAINERS,
+                        LEASES,
                         INTERFACE,
                         DOCKER,
                         CNI)) {
