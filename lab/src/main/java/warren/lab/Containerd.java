@@ -51,8 +51,11 @@ public final class Containerd {
         line.addAll(List.of(command));
         Running running =
                 machine.start(machine.file("/run/" + name + ".log"), line.toArray(String[]::new));
+        // exec works before the network is set up, while the first process is still runc.
         running.await(
-                "it runs", Duration.ofMinutes(1), () -> exec(name, "/usr/bin/true").exit() == 0);
+                "it runs",
+                Duration.ofMinutes(1),
+                () -> exec(name, "/bin/grep", "-qv", "^runc", "/proc/1/comm").exit() == 0);
         return running;
     }
 

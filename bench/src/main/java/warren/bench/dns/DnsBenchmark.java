@@ -24,7 +24,8 @@ public final class DnsBenchmark {
         }
         int containers = args.length == 0 ? 250 : Integer.parseInt(args[0]);
         String launcher = Objects.requireNonNull(System.getProperty("warren.launcher"));
-        System.out.println(measure(launcher, cluster -> LookupLatency.table(cluster.onA)));
+        String latency = measure(launcher, cluster -> LookupLatency.table(cluster.onA));
+        System.out.println(latency);
         if (containers == 0) {
             return;
         }
