@@ -65,7 +65,7 @@ final class CniResult {
     private static ObjectNode ownDns() {
         ObjectNode dns = JsonNodeFactory.instance.objectNode();
         dns.putArray("nameservers").add(NodeNetwork.GATEWAY_IPV4.toString());
-        dns.putArray("search").add(Names.DOMAIN);
+        dns.putArray("search").add(Names.SEARCH_DOMAIN);
         return dns;
     }
 

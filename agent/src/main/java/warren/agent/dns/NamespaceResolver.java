@@ -82,7 +82,8 @@ final class NamespaceResolver implements Closeable {
         sockets =
                 new ContainerSockets(
                         attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
-        ContainerDnsRules wanted = docker == null ? hostRules : ContainerDnsRules.DOCKER;
+        ContainerDnsRules wanted =
+                docker == null ? hostRules.keeping(installed) : ContainerDnsRules.DOCKER;
         if (!wanted.equals(installed)) {
             try (NetworkNamespace namespace = sockets.openNamespace()) {
                 wanted.install(namespace);

@@ -115,7 +115,7 @@ final class DockerNetworks {
     private void create() throws IOException {
         String request =
                 """
-                {"Name":"%1$s","Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
+                {"Name":"%1$s","CheckDuplicate":true,"Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
                         .formatted(NAME, cluster.network());
         DockerApi.Answer made = docker.ask("POST", "/networks/create", request);
         if (!made.isDone()) {

@@ -48,9 +48,10 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     /// Redirected queries have their own conntrack zone. Otherwise a reused source port would keep
     /// the destination that it had before the agent stopped or started. `socket transparent 0`
     /// matches if there is any socket. Bits 88 to 95 of a UDP packet end with the response code.
+    /// Older kernels do not free the slot of a deleted element, hence the size of `wr_down`.
     private static final String CHAINS =
             """
-            set wr_down { type nf_proto; flags dynamic; size 64; }
+            set wr_down { type nf_proto; flags dynamic; size 1024; }
             set wr_restarting { type nf_proto; flags dynamic, timeout; timeout 4s; size 64; }
             set wr_uncertain { type nf_proto; flags dynamic, timeout; timeout 5m; size 64; }
             chain wr_select {
@@ -97,12 +98,24 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
         servers = List.copyOf(servers);
     }
 
-    /// For a namespace without Docker's resolver. It covers the host's servers too: `ctr` passes
+    /// For a namespace without Docker's resolver. It covers the host's servers too: nerdctl passes
     /// only those, Podman lists them after ours, and musl takes whichever responds first.
     public static ContainerDnsRules forHostServers(List<IpAddress> hostServers) {
         return new ContainerDnsRules(
                 Stream.concat(Stream.of(NodeNetwork.GATEWAY_IPV4), hostServers.stream()).toList(),
                 hostServers.isEmpty() ? null : hostServers.getFirst());
+    }
+
+    /// Also covers the servers of earlier rules: a container keeps its `resolv.conf` when a VPN or
+    /// DHCP changes the host's.
+    public ContainerDnsRules keeping(@Nullable ContainerDnsRules earlier) {
+        return earlier == null
+                ? this
+                : new ContainerDnsRules(
+                        Stream.concat(earlier.servers.stream(), servers.stream())
+                                .distinct()
+                                .toList(),
+                        fallback);
     }
 
     /// Loads the table unless it is there already, which keeps an agent restart fast.

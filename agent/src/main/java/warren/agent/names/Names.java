@@ -27,6 +27,10 @@ public final class Names implements AutoCloseable {
     /// The domain of all containers and nodes. `internal` is reserved for private use.
     public static final String DOMAIN = "warren.internal";
 
+    /// For `resolv.conf`, ahead of the host's domains. Names under it get the records of short
+    /// names.
+    public static final String SEARCH_DOMAIN = "short." + DOMAIN;
+
     private final Host host;
     private final ClusterDescriptor cluster;
     private final GossipLoop gossip;

@@ -4,6 +4,7 @@ package warren.agent.names;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -64,15 +65,25 @@ final class Resolver implements DnsHandler {
         if (zone.isAuthoritative(query.name())) {
             return confirm(query, client, query.respond(DnsHeader.NXDOMAIN));
         }
-        return upstream.forward(query)
-                .thenCompose(
-                        response ->
-                                mayBeOurs(query, response)
-                                                && !directory
-                                                        .scope(client)
-                                                        .isEngineName(query.name())
-                                        ? confirm(query, client, response)
-                                        : CompletableFuture.completedFuture(response));
+        CompletableFuture<byte[]> result =
+                upstream.forward(query).thenCompose(response -> review(query, client, response));
+        if (!result.isDone() && !directory.table().starting(_ -> true).isEmpty()) {
+            // A slow or unreachable upstream must not delay a name that arrives in the meantime.
+            var _ =
+                    await(() -> result.isDone() || lookUp(query, client) != null)
+                            .thenRun(
+                                    () ->
+                                            Optional.ofNullable(lookUp(query, client))
+                                                    .ifPresent(result::complete));
+        }
+        return result;
+    }
+
+    private CompletableFuture<byte[]> review(
+            DnsQuery query, List<IpAddress> client, byte[] response) {
+        return mayBeOurs(query, response) && !directory.scope(client).isEngineName(query.name())
+                ? confirm(query, client, response)
+                : CompletableFuture.completedFuture(response);
     }
 
     private byte @Nullable [] lookUp(DnsQuery query, List<IpAddress> client) {

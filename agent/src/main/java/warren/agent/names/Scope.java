@@ -31,7 +31,7 @@ record Scope(List<Network> networks) {
                             new Network(ContainerNetwork::isCommon, NO_NAMES, false),
                             new Network(_ -> true, NO_NAMES, false)));
 
-    /// Like Docker, searches a container's networks in the order of their names.
+    /// Searches a container's networks in the order of their names.
     static Scope of(OverlayNetwork overlay, Stream<Container> attachments) {
         return new Scope(
                 attachments
@@ -59,7 +59,13 @@ record Scope(List<Network> networks) {
     /// @param withNodes whether a node's own name counts when no network is given
     List<IpAddress> find(NameTable table, String name, boolean withNodes) {
         for (Network network : networks) {
-            List<IpAddress> found = table.find(target(network, name), network.matches, withNodes);
+            String linked = target(network, name);
+            if (!linked.equals(name)) {
+                return table.find(linked, network.matches, false);
+            }
+        }
+        for (Network network : networks) {
+            List<IpAddress> found = table.find(name, network.matches, withNodes);
             if (!found.isEmpty()) {
                 return found;
             }

@@ -19,6 +19,7 @@ import warren.net.IpPrefix;
 /// Builds the responses for the names and addresses of the overlay network. Thread-safe.
 final class Zone {
     private static final String SUFFIX = "." + Names.DOMAIN;
+    private static final String SEARCH_SUFFIX = "." + Names.SEARCH_DOMAIN;
     private static final int IPV6_BYTES = 16;
 
     private final ClusterDescriptor cluster;
@@ -45,6 +46,10 @@ final class Zone {
         if (name.equals(Names.DOMAIN)) {
             return query.respond(DnsHeader.NOERROR);
         }
+        if (name.endsWith(SEARCH_SUFFIX)) {
+            return lookUpShort(
+                    query, name.substring(0, name.length() - SEARCH_SUFFIX.length()), table, scope);
+        }
         if (name.endsWith(SUFFIX)) {
             String local = name.substring(0, name.length() - SUFFIX.length());
             List<IpAddress> found = scope.find(table, local, true);
@@ -55,21 +60,22 @@ final class Zone {
         }
         IpAddress address = overlayAddress(name);
         return address == null
-                ? lookUpShort(query, table, scope)
+                ? lookUpShort(query, name, table, scope)
                 : reverse(query, address, table, scope);
     }
 
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its address
     /// and
     /// MX records. A node that is named after its public host name hides nothing.
-    private byte @Nullable [] lookUpShort(DnsQuery query, NameTable table, Scope scope) {
-        boolean dotted = query.name().contains(".");
+    private byte @Nullable [] lookUpShort(
+            DnsQuery query, String name, NameTable table, Scope scope) {
+        boolean dotted = name.contains(".");
         int type = query.type();
         if ((dotted && type != DnsQuery.A && type != DnsQuery.AAAA && type != DnsQuery.MX)
-                || scope.isEngineName(query.name())) {
+                || scope.isEngineName(name)) {
             return null;
         }
-        List<IpAddress> found = scope.find(table, query.name(), !dotted);
+        List<IpAddress> found = scope.find(table, name, !dotted);
         return found.isEmpty() ? null : respond(query, found, ipv6 == Ipv6Answers.ON);
     }
 

@@ -150,7 +150,10 @@ class ResolverTest implements Resolver.Directory {
                 .answer(
                         DnsQuery.parse(Dns.query(name, type), false),
                         Stream.of(client.split(" ", -1)).map(IpAddress::parse).toList(),
-                        query -> CompletableFuture.completedFuture(upstream.apply(query)))
+                        query ->
+                                upstream == null
+                                        ? new CompletableFuture<>()
+                                        : CompletableFuture.completedFuture(upstream.apply(query)))
                 .thenApply(response -> Dns.read(response).replace("code 5", "forwarded"));
     }
 
@@ -181,7 +184,9 @@ class ResolverTest implements Resolver.Directory {
             v2, A, forwarded
             v2.warren.internal, A, ''
             warren.internal, A, ''
-            self, A, 10.100.0.1
+            db.short.warren.internal, A, 10.100.1.3
+                    v2.short.warren.internal, A, NXDOMAIN
+                    self, A, 10.100.0.1
             peer.example.com, A, forwarded
             peer.example.com.warren.internal, A, 10.100.1.1
             blue-db, A, forwarded
@@ -247,6 +252,7 @@ class ResolverTest implements Resolver.Directory {
         String address = ipv6Of("10.100.1.3").toString();
         assertEquals(shortName ? address : "", resolve("db", "AAAA"));
         assertEquals(shortName ? address : "", resolve("db.warren", "AAAA"));
+        assertEquals(shortName ? address : "", resolve("db.short.warren.internal", "AAAA"));
         assertEquals(fullName ? address : "", resolve("db.warren.internal", "AAAA"));
     }
 
@@ -307,6 +313,15 @@ class ResolverTest implements Resolver.Directory {
         here.set(1, docker("10.100.0.2", "v4"));
         assertEquals("", about.join());
         assertEquals("10.100.1.3", from.join());
+    }
+
+    @Test
+    void aNewNameDoesNotWaitForASilentUpstream() throws Exception {
+        upstream = null;
+        there.set(0, unnamed("10.100.1.2"));
+        var found = send(APP, "late", "A");
+        there.set(0, docker("10.100.1.2", "late"));
+        assertEquals("10.100.1.2", found.get(1, TimeUnit.MINUTES));
     }
 
     @Test

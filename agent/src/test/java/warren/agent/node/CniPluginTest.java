@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
+import warren.agent.Agent;
 import warren.agent.api.CniAnswer;
 import warren.agent.container.ContainerLink;
 import warren.control.AttachRequest;
@@ -136,7 +137,7 @@ class CniPluginTest extends PluginTest {
                         "ips":\\[\\{"address":"10.100.[0-9.]+/32","gateway":"169.254.1.1","interface":1},\
                         \\{"address":"fd[0-9a-f:]+/128","gateway":"fe80::1","interface":1}],\
                         "routes":\\[\\{"dst":"0.0.0.0/0","gw":"169.254.1.1"},\\{"dst":"::/0","gw":"fe80::1"}],\
-                        "dns":\\{"nameservers":\\["169.254.1.1"],"search":\\["warren.internal"]}}"""),
+                        "dns":\\{"nameservers":\\["169.254.1.1"],"search":\\["short.warren.internal"]}}"""),
                 result);
         assertTrue(result.contains("\"" + address() + "/32\""), result);
         assertEquals("web", containers().getFirst().name());

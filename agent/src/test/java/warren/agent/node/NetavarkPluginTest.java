@@ -71,7 +71,7 @@ class NetavarkPluginTest extends PluginTest {
         assertTrue(
                 status.matches(
                         """
-                        \\{"dns_server_ips":\\["169.254.1.1"],"dns_search_domains":\\["warren.internal"],\
+                        \\{"dns_server_ips":\\["169.254.1.1"],"dns_search_domains":\\["short.warren.internal"],\
                         "interfaces":\\{"eth0":\\{"mac_address":"02:00:00:00:00:01","subnets":\\[\
                         \\{"ipnet":"10.100.[0-9.]+/32","gateway":"169.254.1.1"},\
                         \\{"ipnet":"fd[0-9a-f:]+/128","gateway":"fe80::1"}]}}}"""),
