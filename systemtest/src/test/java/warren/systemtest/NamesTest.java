@@ -142,6 +142,10 @@ final class NamesTest {
     @Test
     void programsOnTheHostResolveContainerNames() {
         awaitAddress("web", "10.100.0.2");
+        assertTrue(
+                b.machine()
+                        .sh("busybox nslookup -type=a example.com 127.0.0.1:61053 || true")
+                        .contains("REFUSED"));
         for (String server : List.of("127.0.0.1:61053", "169.254.1.1")) {
             assertTrue(
                     b.machine()

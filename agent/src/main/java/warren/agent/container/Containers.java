@@ -258,8 +258,7 @@ public final class Containers {
     }
 
     /// Like [#hold], for the first free address of `preferred`. Failing that, it avoids leased
-    /// addresses
-    /// while the node's blocks have others.
+    /// addresses while the node's blocks have others.
     public AddressPlan.Allocation holdPreferred(
             String name,
             ContainerNetwork within,

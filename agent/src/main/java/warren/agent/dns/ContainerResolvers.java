@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.ContainerDnsRules;
@@ -43,6 +44,9 @@ final class ContainerResolvers {
     private final Map<NamespaceId, NamespaceResolver> resolvers = new ConcurrentHashMap<>();
     private final Map<NamespaceId, Failure> failures = new ConcurrentHashMap<>();
 
+    /// The namespace that each container last had, by its key.
+    private final Map<String, NamespaceId> lastSeen = new ConcurrentHashMap<>();
+
     /// Starting containers whose namespace does not exist yet.
     private volatile List<Container> awaited = List.of();
 
@@ -59,6 +63,8 @@ final class ContainerResolvers {
 
     synchronized void serve(Collection<Container> attached) {
         containers = List.copyOf(attached);
+        lastSeen.keySet()
+                .retainAll(containers.stream().map(Container::name).collect(Collectors.toSet()));
         try {
             hostRules = ContainerDnsRules.forHostServers(HostResolvers.ofContainers());
         } catch (IOException e) {
@@ -92,8 +98,9 @@ final class ContainerResolvers {
         for (Container container : containers) {
             NamespaceId id = namespaceOf(container);
             if (id != null) {
+                lastSeen.put(container.name(), id);
                 wanted.computeIfAbsent(id, _ -> new ArrayList<>()).add(container);
-            } else if (container.namespace() == null) {
+            } else if (container.namespace() == null && !lastSeen.containsKey(container.name())) {
                 missing.add(container);
             }
         }
@@ -109,12 +116,15 @@ final class ContainerResolvers {
     }
 
     /// Null if the container's namespace does not exist.
-    private static @Nullable NamespaceId namespaceOf(Container container) {
+    private @Nullable NamespaceId namespaceOf(Container container) {
         try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
             NamespaceId expected = container.namespace();
             return expected == null || expected.equals(namespace.id()) ? namespace.id() : null;
-        } catch (NamespaceException _) {
-            return null;
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                case GONE, NOT_A_NAMESPACE -> null;
+                case PERMISSION, EXISTS, FAILED -> lastSeen.get(container.name());
+            };
         }
     }
 
@@ -129,9 +139,10 @@ final class ContainerResolvers {
                 resolver = new NamespaceResolver(shared, hostUpstream, id, attachments);
                 resolvers.put(id, resolver);
             }
-            resolver.update(attachments, hostRules);
+            resolver.update(attachments, hostRules, System.nanoTime());
             failures.remove(id);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) { // one container must not stop the watcher
+
             String name = attachments.getFirst().title();
             failures.put(id, new Failure(name, String.valueOf(e.getMessage()), System.nanoTime()));
             LOG.log(

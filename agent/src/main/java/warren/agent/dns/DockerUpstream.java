@@ -117,7 +117,7 @@ final class DockerUpstream implements Upstream, Closeable {
         if (resend) {
             pending.forEach(this::send);
         } else {
-            failOlderThan(Duration.ZERO);
+            failSentBefore(System.nanoTime());
         }
     }
 
@@ -130,15 +130,14 @@ final class DockerUpstream implements Upstream, Closeable {
     }
 
     /// Fails the queries that have timed out. To be called periodically.
-    void expire() {
-        failOlderThan(TIMEOUT);
+    void expire(long nowNanos) {
+        failSentBefore(nowNanos - TIMEOUT.toNanos());
     }
 
-    private void failOlderThan(Duration age) {
-        long now = System.nanoTime();
+    private void failSentBefore(long nanos) {
         pending.forEach(
                 (id, query) -> {
-                    if (now - query.sentNanos >= age.toNanos() && pending.remove(id, query)) {
+                    if (nanos - query.sentNanos >= 0 && pending.remove(id, query)) {
                         query.result.complete(query.query.respond(DnsHeader.SERVFAIL));
                     }
                 });
@@ -148,6 +147,6 @@ final class DockerUpstream implements Upstream, Closeable {
     public synchronized void close() {
         closed = true;
         disconnect();
-        failOlderThan(Duration.ZERO);
+        failSentBefore(System.nanoTime());
     }
 }

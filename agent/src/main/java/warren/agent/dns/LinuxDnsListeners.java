@@ -19,6 +19,7 @@ import warren.net.IpAddress;
 /// The real sockets: in each container, on the containers' gateway and on the host's loopback.
 public final class LinuxDnsListeners implements DnsListeners {
     private static final IpAddress LOCALHOST = IpAddress.parse("127.0.0.1");
+    private static final int HOST_PORT = 61053;
 
     private final DnsListener.Shared shared;
     private final Upstream upstream;
@@ -38,7 +39,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     @Override
     public synchronized void serve(Collection<Container> attached) {
         containers.serve(attached);
-        listen(LOCALHOST, ContainerDnsRules.PORT, LinuxDnsListeners::refuse);
+        listen(LOCALHOST, HOST_PORT, LinuxDnsListeners::refuse);
         if (!attached.isEmpty()) { // only their links have the gateway's address
             listen(NodeNetwork.GATEWAY_IPV4, ContainerDnsRules.DNS_PORT, upstream);
         }

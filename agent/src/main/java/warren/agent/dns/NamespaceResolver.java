@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.ContainerDnsRules;
@@ -26,11 +26,15 @@ final class NamespaceResolver implements Closeable {
     /// A socket on 127.0.0.11 in `/proc/net/udp`, on a little-endian machine.
     private static final String DOCKER_SOCKET = ": 0B00007F:";
 
+    /// How often to check that nothing in the container has flushed the rules.
+    static final long VERIFY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final @Nullable DockerUpstream docker;
     private final DnsListener listener;
     private volatile ContainerSockets sockets;
     private volatile List<IpAddress> addresses;
     private @Nullable ContainerDnsRules installed;
+    private long verifiedNanos;
 
     /// Opens the sockets. Queries reach them after [#update].
     NamespaceResolver(
@@ -65,9 +69,7 @@ final class NamespaceResolver implements Closeable {
 
     /// True for a Docker container that was added with `warren attach`.
     private static boolean hasDockerSocket() throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/thread-self/net/udp"))) {
-            return lines.anyMatch(line -> line.contains(DOCKER_SOCKET));
-        }
+        return Files.readString(Path.of("/proc/thread-self/net/udp")).contains(DOCKER_SOCKET);
     }
 
     private static InetSocketAddress port(int port) {
@@ -76,7 +78,11 @@ final class NamespaceResolver implements Closeable {
 
     /// @param attachments all that share this namespace
     /// @param hostRules the rules for a namespace without Docker's resolver
-    void update(List<Container> attachments, ContainerDnsRules hostRules) throws IOException {
+    void update(List<Container> attachments, ContainerDnsRules hostRules, long nowNanos)
+            throws IOException {
+        if (docker != null) {
+            docker.expire(nowNanos);
+        }
         addresses = attachments.stream().map(Container::address).toList();
         NamespaceId id = sockets.id();
         sockets =
@@ -84,16 +90,15 @@ final class NamespaceResolver implements Closeable {
                         attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
         ContainerDnsRules wanted =
                 docker == null ? hostRules.keeping(installed) : ContainerDnsRules.DOCKER;
-        if (!wanted.equals(installed)) {
+        if (!wanted.equals(installed) || nowNanos - verifiedNanos >= VERIFY_NANOS) {
             try (NetworkNamespace namespace = sockets.openNamespace()) {
                 wanted.install(namespace);
             }
             installed = wanted;
-            listener.send(new byte[1], port(ContainerDnsRules.UP_PORT));
+            verifiedNanos = nowNanos;
         }
-        if (docker != null) {
-            docker.expire();
-        }
+        // Each time, because a firewall in the container may drop it.
+        listener.send(new byte[1], port(ContainerDnsRules.UP_PORT));
     }
 
     /// Queries the server that the container's `resolv.conf` names. Any thread; blocks.

@@ -29,8 +29,7 @@ interface DockerApi {
     }
 
     /// Identifies the running Docker daemons without connecting, which under socket activation
-    /// would
-    /// start one. A daemon has a new identifier after each start.
+    /// would start one. A daemon has a new identifier after each start.
     Set<String> daemons() throws IOException;
 
     Events events() throws IOException;

@@ -57,8 +57,7 @@ final class DockerClient implements DockerApi {
     }
 
     /// Every daemon listens on `EXEC_ROOT/libnetwork/RANDOM_ID.sock`. The kernel's table covers
-    /// only
-    /// this network namespace, which excludes rootless and nested daemons.
+    /// only this network namespace, which excludes rootless and nested daemons.
     @Override
     public Set<String> daemons() throws IOException {
         try (Stream<String> sockets =

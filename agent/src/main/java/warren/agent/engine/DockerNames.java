@@ -56,8 +56,7 @@ final class DockerNames {
     }
 
     /// Omits `NAME.NETWORK`: Docker too prefers a container with exactly that name, and the
-    /// resolver
-    /// forwards the query if there is none.
+    /// resolver forwards the query if there is none.
     private Set<String> engineNames(DockerContainer client) {
         Set<String> networks = new HashSet<>();
         Set<String> warrenLinks = new HashSet<>();

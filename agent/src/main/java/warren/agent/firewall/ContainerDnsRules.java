@@ -2,6 +2,8 @@
 package warren.agent.firewall;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,8 +21,11 @@ import warren.net.IpAddress;
 /// `docs/adr/0020-dns-inside-each-container.md`.
 ///
 /// @param servers the addresses whose queries are redirected
-/// @param fallback where queries for the first go while the agent is down; null to leave them alone
+/// @param fallback where queries to the first server go while the agent is down; null to leave them
+/// alone
 public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fallback) {
+    private static final Logger LOG = System.getLogger(ContainerDnsRules.class.getName());
+
     public static final int DNS_PORT = 53;
 
     /// The address of Docker's embedded resolver. The agent binds it too, in every container.
@@ -121,18 +126,21 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     /// Loads the table unless it is there already, which keeps an agent restart fast.
     public void install(NetworkNamespace namespace) throws IOException {
         List<NftChain> present;
+        boolean hasRules;
         try (Nftables nftables = namespace.run(Nftables::open)) {
             present = nftables.chains().stream().filter(it -> it.table().equals(TABLE)).toList();
+            hasRules = nftables.hasRules(TABLE);
         }
-        if (present.stream().map(NftChain::name).anyMatch(versionChain()::equals)) {
+        if (hasRules && present.stream().map(NftChain::name).anyMatch(versionChain()::equals)) {
             return;
         }
         // A deletion waits for an RCU grace period, which a starting container should not.
         String prefix = present.isEmpty() ? "" : DELETE;
         try {
             Nft.SYSTEM.loadIn(namespace, prefix + script(true));
-        } catch (Tool.ExitException _) {
+        } catch (Tool.ExitException e) {
             // Recent kernels refuse to modify packets in a namespace that a user namespace owns.
+            LOG.log(Level.DEBUG, "loading DNS rules without SERVFAIL reason={0}", e.getMessage());
             Nft.SYSTEM.loadIn(namespace, prefix + script(false));
         }
     }

@@ -78,7 +78,6 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public void close() {
-
         table.close();
     }
 }

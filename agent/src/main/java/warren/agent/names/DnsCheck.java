@@ -80,7 +80,7 @@ record DnsCheck(String node, DnsListeners listeners) {
                 if (DnsHeader.code(response) != DnsHeader.NOERROR
                         || (hasName && DnsHeader.answerCount(response) == 0)) {
                     return failed
-                            + ": another server responds; restart the agent to restore the container's nftables table warren_dns";
+                            + ": another server responds; the agent restores the container's nftables table warren_dns within 30 s";
                 }
             } catch (IOException e) {
                 return failed

@@ -33,7 +33,11 @@ record LocalNames(
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /// @param self the node's name and overlay address; null while it has none
-    LocalNames next(Collection<Container> attached, @Nullable NamedAddress self, long nowNanos) {
+    LocalNames next(
+            OverlayNetwork overlay,
+            Collection<Container> attached,
+            @Nullable NamedAddress self,
+            long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
         Map<String, Long> unnamed = new HashMap<>();
         Set<IpAddress> awaited = new HashSet<>();
@@ -41,20 +45,24 @@ record LocalNames(
         for (Container container : attached) {
             byAddress.put(container.address(), container);
             if (!container.isUnnamed()) {
-                names.addAll(NodeNames.encode(container));
+                names.addAll(NameEncoding.encode(container));
                 continue;
             }
             long since = unnamedSince.getOrDefault(container.name(), nowNanos);
             unnamed.put(container.name(), since);
             if (nowNanos - since < START_NANOS) {
                 awaited.add(container.address());
-                names.add(NodeNames.starting(container));
+                names.add(NameEncoding.starting(container));
             }
         }
-        if (self != null && names.stream().noneMatch(it -> it.name().equals(self.name()))) {
+        // A container on the node's own network takes over its name.
+        if (self != null
+                && names.stream()
+                        .filter(it -> overlay.around(it.address()).isCommon())
+                        .noneMatch(it -> it.name().equals(self.name()))) {
             names.addFirst(self);
         }
-        names.sort(Comparator.comparing(NodeNames::isDispensable));
+        names.sort(Comparator.comparing(NameEncoding::isDispensable));
         return new LocalNames(
                 byAddress,
                 unnamed,

@@ -94,7 +94,7 @@ final class NameTable {
     ///
     /// @param withNodes whether a node's own name counts
     List<IpAddress> find(String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        String key = NodeNames.key(name);
+        String key = NameEncoding.key(name);
         List<IpAddress> found = new ArrayList<>();
         Rank best = Rank.ON_DEAD_NODE;
         for (Node node : nodes.values()) {

@@ -58,7 +58,7 @@ public final class Names implements AutoCloseable {
                 address != null && NamedAddress.isName(name)
                         ? new NamedAddress(name, address)
                         : null;
-        LocalNames next = local.next(containers, self, host.nanoTime());
+        LocalNames next = local.next(cluster.network(), containers, self, host.nanoTime());
         local = next;
         gossip.publishNames(next.published()); // each time, because a busy loop may drop it
         listeners.serve(containers);

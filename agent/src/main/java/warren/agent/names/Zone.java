@@ -64,9 +64,8 @@ final class Zone {
                 : reverse(query, address, table, scope);
     }
 
-    /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its address
-    /// and
-    /// MX records. A node that is named after its public host name hides nothing.
+    /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA
+    /// and MX records. A node that is named after its public host name hides nothing.
     private byte @Nullable [] lookUpShort(
             DnsQuery query, String name, NameTable table, Scope scope) {
         boolean dotted = name.contains(".");

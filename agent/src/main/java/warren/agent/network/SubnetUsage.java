@@ -82,8 +82,7 @@ record SubnetUsage(
     }
 
     /// The names of the nodes with containers on a subnet. Dead nodes count until they are
-    /// forgotten:
-    /// containers outlive their agent.
+    /// forgotten: containers outlive their agent.
     List<String> nodesWithContainers(int subnet) {
         List<String> nodes = new ArrayList<>();
         if (attached.stream().anyMatch(it -> contains(subnet, it.address()))) {

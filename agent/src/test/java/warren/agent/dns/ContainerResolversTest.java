@@ -4,6 +4,7 @@ package warren.agent.dns;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,9 +13,11 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,12 +28,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Eventually;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.host.MemoryDns;
 import warren.agent.names.Dns;
+import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 
@@ -74,11 +80,14 @@ class ContainerResolversTest {
         shared =
                 new DnsListener.Shared(
                         poller,
-                        (query, _, upstream) ->
-                                query.name().equals("remote")
+                        (query, addresses, upstream) ->
+                                query.name().equals("whoami")
                                         ? CompletableFuture.completedFuture(
-                                                FakeServer.address(query, FROM_AGENT))
-                                        : upstream.forward(query));
+                                                query.respondWithAddresses(addresses))
+                                        : query.name().equals("remote")
+                                                ? CompletableFuture.completedFuture(
+                                                        FakeServer.address(query, FROM_AGENT))
+                                                : upstream.forward(query));
         agent = new ContainerResolvers(shared, MemoryDns::noUpstream);
     }
 
@@ -90,6 +99,9 @@ class ContainerResolversTest {
         docker.close();
         namespace.close();
         NetworkNamespace.remove(directory.resolve("netns"));
+        Eventually.holds(
+                "all quota is released",
+                () -> shared.queries().isUnused() && shared.connections().isUnused());
     }
 
     private void startDocker(int port) throws Exception {
@@ -210,10 +222,7 @@ class ContainerResolversTest {
 
     @Test
     void aKilledAgentCostsOneRetry() throws IOException {
-        try (var killed =
-                new NamespaceResolver(
-                        shared, MemoryDns::noUpstream, namespace.id(), List.of(container))) {
-            killed.update(List.of(container), ContainerDnsRules.DOCKER);
+        try (var _ = openResolver()) {
             assertEquals(FROM_AGENT, resolve("remote"));
         }
         awaitSocketsClosed();
@@ -221,6 +230,91 @@ class ContainerResolversTest {
         assertEquals(FROM_DOCKER, resolve("www.example"));
         startAgent();
         assertEquals(FROM_AGENT, resolve("remote"));
+    }
+
+    private NamespaceResolver openResolver() throws IOException {
+        var resolver =
+                new NamespaceResolver(
+                        shared, MemoryDns::noUpstream, namespace.id(), List.of(container));
+        resolver.update(List.of(container), ContainerDnsRules.DOCKER, System.nanoTime());
+        return resolver;
+    }
+
+    private void updateLater(NamespaceResolver resolver) throws IOException {
+        resolver.update(
+                List.of(container),
+                ContainerDnsRules.DOCKER,
+                System.nanoTime() + NamespaceResolver.VERIFY_NANOS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete table inet warren_dns",
+                "flush table inet warren_dns",
+                "add element inet warren_dns wr_down { ipv4 }"
+            })
+    void repairsItsRules(String damage) throws IOException {
+        try (var resolver = openResolver()) {
+            sh("nft " + damage);
+            assertEquals("NXDOMAIN", resolve("remote"));
+            updateLater(resolver);
+            assertEquals(FROM_AGENT, resolve("remote"));
+        }
+    }
+
+    @Test
+    void replacesTheRulesOfAnotherVersion() throws IOException {
+        ContainerDnsRules.forHostServers(List.of()).install(namespace);
+        startAgent();
+        assertFalse(sh("nft list table inet warren_dns").contains("169.254.1.1"));
+    }
+
+    @Test
+    void failsAQueryThatDockerNeverAnswers() throws IOException {
+        try (var resolver = openResolver()) {
+            send("slow.example");
+            assertEquals(FROM_AGENT, resolve("remote"));
+            updateLater(resolver);
+            assertEquals("SERVFAIL", receive());
+        }
+    }
+
+    @Test
+    void closesOpenConnectionsWithTheContainer() throws IOException {
+        try (Socket socket =
+                namespace.run(() -> SocketChannel.open(StandardProtocolFamily.INET)).socket()) {
+            try (var _ = openResolver()) {
+                socket.connect(DOCKER);
+                DnsExchange.write(socket, Dns.query("remote", "A"));
+                assertEquals(FROM_AGENT, Dns.read(DnsExchange.read(socket, 512)));
+            }
+            DnsExchange.write(socket, Dns.query("remote", "A"));
+            assertThrows(IOException.class, () -> DnsExchange.read(socket, 512));
+        }
+    }
+
+    @Test
+    void identifiesTheClientByAllItsAttachments() throws IOException {
+        startAgent();
+        agent.serve(
+                List.of(
+                        container,
+                        new Container(
+                                "(docker) 2",
+                                container.names(),
+                                container.netns(),
+                                null,
+                                IpAddress.parse("10.100.200.2"),
+                                "eth1")));
+        assertEquals("10.100.0.2 10.100.200.2", resolve("whoami"));
+    }
+
+    @Test
+    void neverEntersAnotherNamespaceAtTheSamePath() {
+        assertThrows(
+                IOException.class,
+                new ContainerSockets(container.netns(), new NamespaceId(0, 0), null)::udp);
     }
 
     @Test
@@ -294,6 +388,8 @@ class ContainerResolversTest {
                             .startsWith(
                                     "cannot set up DNS in container web: cannot listen on 127.0.0.11 port 61053"));
             assertEquals(FROM_DOCKER, resolve("www.example"));
+            agent.serve(List.of());
+            assertEquals(List.of(), agent.problems());
         }
     }
 }

@@ -60,6 +60,19 @@ class HostUpstreamTest {
     }
 
     @Test
+    void usesARandomIdAndIgnoresAResponseWithAnother() throws IOException {
+        // The client's own ID is 0x1234.
+        try (FakeServer forging =
+                        server(
+                                query ->
+                                        DnsHeader.withId(
+                                                FakeServer.address(query, "192.0.2.66"), 0x1234));
+                FakeServer working = server(query -> FakeServer.address(query, "192.0.2.1"))) {
+            assertEquals("192.0.2.1", resolve(forging, working));
+        }
+    }
+
+    @Test
     void readsResolvConfAsLibcDoesAndSkipsItself(@TempDir Path directory) throws IOException {
         String text =
                 """

@@ -112,7 +112,10 @@ class ResolverTest implements Resolver.Directory {
 
     private LocalNames local() {
         return LocalNames.NONE.next(
-                here, new NamedAddress("self", IpAddress.parse("10.100.0.1")), 0);
+                TestNodes.DESCRIPTOR.network(),
+                here,
+                new NamedAddress("self", IpAddress.parse("10.100.0.1")),
+                0);
     }
 
     @Override
@@ -121,7 +124,10 @@ class ResolverTest implements Resolver.Directory {
                 new Member(peer, NodeAddress.of(TestNodes.CLUSTER, peer.id()), peerState, 0);
         LocalNames remote =
                 LocalNames.NONE.next(
-                        there, new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")), 0);
+                        TestNodes.DESCRIPTOR.network(),
+                        there,
+                        new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
+                        0);
         return new NameTable(
                 TestNodes.DESCRIPTOR,
                 new MembersView(self, List.of(member)),
@@ -325,6 +331,27 @@ class ResolverTest implements Resolver.Directory {
     }
 
     @Test
+    void onlyAContainerOnTheDefaultNetworkTakesOverItsNodesName() {
+        here.add(docker("10.100.200.3", "exporter", "self"));
+        assertEquals("10.100.0.1", resolve("self", "A"));
+        here.add(docker("10.100.0.4", "self"));
+        assertEquals("10.100.0.4", resolve("self", "A"));
+    }
+
+    @Test
+    void doesNotWaitForAContainerOnADeadNode() {
+        there.set(0, unnamed("10.100.1.2"));
+        peerState = MemberState.DEAD;
+        assertEquals("NXDOMAIN", resolve("missing.warren.internal", "A"));
+    }
+
+    @Test
+    void publishesShortIdsLast() {
+        here.addFirst(docker("10.100.0.4", "first", "0123456789ab"));
+        assertEquals("0123456789ab", local().published().getLast().name());
+    }
+
+    @Test
     void deniesNothingUntilItHasSynchronized() {
         synced = false;
         maxDelay = Duration.ZERO;
@@ -335,8 +362,11 @@ class ResolverTest implements Resolver.Directory {
     @Test
     void stopsWaitingForAContainerThatIsNeverNamed() {
         List<Container> stuck = List.of(unnamed(APP));
-        LocalNames first = LocalNames.NONE.next(stuck, null, 0);
+        LocalNames first = LocalNames.NONE.next(TestNodes.DESCRIPTOR.network(), stuck, null, 0);
         assertEquals(1, first.published().size());
-        assertEquals(List.of(), first.next(stuck, null, TimeUnit.MINUTES.toNanos(1)).published());
+        assertEquals(
+                List.of(),
+                first.next(TestNodes.DESCRIPTOR.network(), stuck, null, TimeUnit.MINUTES.toNanos(1))
+                        .published());
     }
 }

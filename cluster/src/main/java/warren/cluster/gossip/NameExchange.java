@@ -21,8 +21,7 @@ import warren.cluster.node.WireWriter;
 /// Spreads what nodes call their containers. A new page is pushed at once along a broadcast tree.
 /// Rumours repair what the push missed: they offer a page in some twenty bytes, and a node that
 /// lacks it asks for it. Each comparison of [AntiEntropy] includes the names. Confined to the
-/// gossip
-/// loop.
+/// gossip loop.
 ///
 /// ```
 /// A -> B  SYNC_ROOT      also the hash of all names

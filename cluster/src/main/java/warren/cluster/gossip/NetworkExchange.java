@@ -17,9 +17,8 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
 /// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
-/// the
-/// ring, and digests repair losses. A node with an empty table starts no exchange. Confined to the
-/// gossip loop.
+/// the ring, and digests repair losses. A node with an empty table starts no exchange. Confined to
+/// the gossip loop.
 ///
 /// ```
 /// A -> B  NETWORK_DIGEST   a hash for each bucket

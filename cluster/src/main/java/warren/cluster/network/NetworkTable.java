@@ -88,9 +88,8 @@ public final class NetworkTable {
     }
 
     /// A subnet without a named network that is also `free`. The search starts at a hash of the
-    /// name,
-    /// so concurrent creations usually pick the same subnet for one name and different ones for
-    /// two.
+    /// name, so concurrent creations usually pick the same subnet for one name and different ones
+    /// for two.
     public OptionalInt pick(String name, IntPredicate free) {
         int start = LabelledHash.of(4, "warren network subnet", name.getBytes(US_ASCII))[0];
         return IntStream.range(0, NetworkEntry.SUBNETS)

@@ -92,6 +92,11 @@ public final class Nftables implements AutoCloseable {
         return new TableFingerprint(this, table).compute();
     }
 
+    /// Whether an `inet` table exists and has not been flushed.
+    public boolean hasRules(String table) throws IOException {
+        return new TableFingerprint(this, table).hasRules();
+    }
+
     List<NetlinkMessage> dump(int message, PayloadWriter query) throws IOException {
         return socket.dump(new NetlinkRequest("list nftables", type(message), 0, query));
     }

@@ -67,6 +67,10 @@ final class TableFingerprint {
         return HexFormat.of().formatHex(digest.digest());
     }
 
+    boolean hasRules() throws IOException {
+        return !dump(NFT_MSG_GETRULE, query()).isEmpty();
+    }
+
     private void addRule(Map<Integer, byte[]> rule) {
         digest.update(rule.getOrDefault(NFTA_RULE_CHAIN, EMPTY));
         for (AttributeReader each = list(rule, NFTA_RULE_EXPRESSIONS); each.next(); ) {

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.dns.DnsQuery;
+import warren.cluster.node.NamedAddress;
+
+/// How a container's names are published.
+///
+/// Gossip carries only pairs of a name and an address. Everything else about a container is encoded
+/// as further names under `w.invalid`, which older nodes pass on like any other.
+final class NameEncoding {
+    static final String RESERVED = ".w.invalid";
+
+    /// The container is attached, and its names will follow.
+    static final String STARTING = "starting" + RESERVED;
+
+    static final String UNHEALTHY = "unhealthy" + RESERVED;
+    private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
+
+    /// The greatest is usually the container's own name, which then needs no marker.
+    private static final Comparator<String> LIKELY_TITLE =
+            Comparator.comparing((String name) -> !SHORT_ID.matcher(name).matches())
+                    .thenComparing(String::length)
+                    .thenComparing(Comparator.naturalOrder());
+
+    private NameEncoding() {}
+
+    static NamedAddress starting(Container container) {
+        return new NamedAddress(STARTING, container.address());
+    }
+
+    static List<NamedAddress> encode(Container container) {
+        String title = NamedAddress.ofTitle(container.title());
+        List<String> names =
+                Stream.concat(Stream.of(title), container.names().aliases().stream())
+                        .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
+                        .filter(DnsQuery::isName)
+                        .map(NameEncoding::key)
+                        .distinct()
+                        .collect(Collectors.toCollection(ArrayList::new));
+        if (names.contains(title) && !title.equals(title(names))) {
+            names.add(titleMarker(title));
+        }
+        if (!container.names().healthy()) {
+            names.add(UNHEALTHY);
+        }
+        return names.stream().map(name -> new NamedAddress(name, container.address())).toList();
+    }
+
+    /// Whether to give this name up first when a node has more than gossip carries.
+    static boolean isDispensable(NamedAddress name) {
+        return SHORT_ID.matcher(name.name()).matches();
+    }
+
+    /// A name as gossip carries it: itself, or its hash if it is too long or has other characters.
+    static String key(String name) {
+        return NamedAddress.isName(name) && !name.endsWith(RESERVED)
+                ? name
+                : hash(name, 16) + RESERVED;
+    }
+
+    private static String titleMarker(String title) {
+        return hash(title, 3) + RESERVED;
+    }
+
+    private static String hash(String name, int bytes) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
+            return HexFormat.of().formatHex(digest, 0, bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /// The container's own name among all that one address has.
+    static @Nullable String title(List<String> names) {
+        return names.stream()
+                .filter(name -> !name.endsWith(RESERVED))
+                .max(
+                        Comparator.comparing((String name) -> names.contains(titleMarker(name)))
+                                .thenComparing(LIKELY_TITLE))
+                .orElse(null);
+    }
+}
