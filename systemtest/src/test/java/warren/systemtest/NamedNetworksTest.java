@@ -73,13 +73,16 @@ final class NamedNetworksTest {
         Await.until("b has the network", () -> describe(onB, "front").startsWith("warren false"));
         b.await("the problem is gone", agent -> agent.status().problems().isEmpty());
 
+        assertTrue(a.warren("network", "create", "Front").err().contains("differs only in case"));
         Command.Result taken = a.warren("network", "create", "other", "--subnet=10.100.201.0/24");
         assertTrue(taken.err().contains("used by a Docker network on b"), taken::toString);
     }
 
     private static void checkRemoval(WarrenNode a, Docker onA, Docker onB) {
         onB.run("db", List.of("--network=back", "--ip=10.100.200.9"), SLEEP);
-        onA.run("app", List.of("--network=back"), SLEEP);
+        onA.run("app", List.of("--network=warren"), SLEEP);
+        onA.docker("network", "connect", "back", "app").orFail();
+        onB.docker("network", "connect", "warren", "db").orFail();
         Await.until(
                 "app reaches db",
                 () ->

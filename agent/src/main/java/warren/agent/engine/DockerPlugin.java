@@ -191,6 +191,7 @@ final class DockerPlugin {
             if (!pool.path("AddressSpace").stringValue("").equals(SPACE)) {
                 throw new IllegalArgumentException(
                         "use the network that `warren docker enable` creates, or create an isolated one"
+                                + " with `warren network create NAME`, or"
                                 + " on each node with --driver warren --ipam-driver warren --subnet"
                                 + " SUBNET: "
                                 + cluster.network().networks());
@@ -251,22 +252,44 @@ final class DockerPlugin {
         Container container = attachments.handOver(endpoint(request), sandbox);
         ContainerNetwork network = cluster.network().around(container.address());
         List<IpAddress> gateways = NodeNetwork.gateways(network);
-        List<IpPrefix> prefixes = network.prefixes(cluster.id());
+        List<IpPrefix> ipv4 = ownPrefixes(network);
+        List<IpPrefix> ipv6 =
+                ipv4.stream().map(it -> NodeAddress.container(cluster.id(), it)).toList();
         return """
         {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s%s]}"""
                 .formatted(
                         container.interfaceName(),
-                        routes(gateways.getFirst(), prefixes.getFirst()),
+                        routes(gateways.getFirst(), ipv4),
                         ipv4Only.contains(endpoint(request))
                                 ? ""
-                                : "," + routes(gateways.getLast(), prefixes.getLast()));
+                                : "," + routes(gateways.getLast(), ipv6));
     }
 
-    /// The gateway is on the link (type 1), and the prefix behind it (type 0).
-    private static String routes(IpAddress gateway, IpPrefix prefix) {
-        return """
-        {"Destination":"%s","RouteType":1},{"Destination":"%s","RouteType":0,"NextHop":"%s"}"""
-                .formatted(IpPrefix.of(gateway), prefix, gateway);
+    /// Leaves the isolated networks, the last quarter, out of the default one. Docker refuses to
+    /// add
+    /// an address that one of the container's routes already covers.
+    private static List<IpPrefix> ownPrefixes(ContainerNetwork network) {
+        IpPrefix all = network.prefix();
+        if (network.setAside() == null) {
+            return List.of(all);
+        }
+        IpAddress middle = IpAddress.v4((int) (all.address().low() + all.size() / 2));
+        return List.of(
+                new IpPrefix(all.address(), all.length() + 1),
+                new IpPrefix(middle, all.length() + 2));
+    }
+
+    /// The gateway is on the link (type 1), and the prefixes behind it (type 0).
+    private static String routes(IpAddress gateway, List<IpPrefix> prefixes) {
+        StringBuilder routes =
+                new StringBuilder(
+                        "{\"Destination\":\"%s\",\"RouteType\":1}".formatted(IpPrefix.of(gateway)));
+        for (IpPrefix prefix : prefixes) {
+            routes.append(
+                    ",{\"Destination\":\"%s\",\"RouteType\":0,\"NextHop\":\"%s\"}"
+                            .formatted(prefix, gateway));
+        }
+        return routes.toString();
     }
 
     private String leave(JsonNode request) throws IOException {

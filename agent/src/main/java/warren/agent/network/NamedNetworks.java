@@ -70,10 +70,16 @@ public final class NamedNetworks implements NetworkApi {
             SubnetUsage usage = usage();
             int requested = usage.requested(request);
             if (!(usage.table().get(name) instanceof Definition existing)) {
+                refuseOtherCase(name);
                 replica.define(name, usage.choose(request), request.internal());
             } else if (existing.internal() != request.internal()
                     || (requested != 0 && requested != existing.subnet())) {
-                throw refusal("network " + name + " exists with other options", "remove it first");
+                throw refusal(
+                        "network " + name + " exists with other options",
+                        "it has --subnet "
+                                + existing.prefix(overlay)
+                                + (existing.internal() ? " --internal" : "")
+                                + "; use the same options, or remove it first");
             }
             docker.reconcileNow();
             NetworkReport.Network created = describe(find(name));
@@ -85,6 +91,17 @@ public final class NamedNetworks implements NetworkApi {
             return report(List.of(created));
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// DNS ignores case, so `NAME.NETWORK` would be ambiguous.
+    private void refuseOtherCase(String name) throws RefusedException {
+        for (Definition other : replica.table().definitions()) {
+            if (other.name().equalsIgnoreCase(name)) {
+                throw refusal(
+                        name + " differs only in case from network " + other.name(),
+                        "choose another name");
+            }
         }
     }
 

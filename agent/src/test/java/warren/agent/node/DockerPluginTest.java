@@ -119,9 +119,11 @@ class DockerPluginTest extends PluginTest {
                                 """
                                 \\{"InterfaceName":\\{"SrcName":"wx[0-9a-f]{10}","DstPrefix":"eth"},"StaticRoutes":\\[\
                                 \\{"Destination":"169.254.1.1/32","RouteType":1},\
-                                \\{"Destination":"10.100.0.0/16","RouteType":0,"NextHop":"169.254.1.1"},\
+                                \\{"Destination":"10.100.0.0/17","RouteType":0,"NextHop":"169.254.1.1"},\
+                                \\{"Destination":"10.100.128.0/18","RouteType":0,"NextHop":"169.254.1.1"},\
                                 \\{"Destination":"fe80::1/128","RouteType":1},\
-                                \\{"Destination":"fd[0-9a-f:]+/48","RouteType":0,"NextHop":"fe80::1"}]}"""),
+                                \\{"Destination":"fd[0-9a-f:]+::a64:0/113","RouteType":0,"NextHop":"fe80::1"},\
+                                \\{"Destination":"fd[0-9a-f:]+::a64:8000/114","RouteType":0,"NextHop":"fe80::1"}]}"""),
                 join());
         assertEquals(List.of(new ContainerStatus("(docker) 43e2ad92bc72", address)), containers());
     }
