@@ -211,7 +211,7 @@ class DockerPluginTest extends PluginTest {
                                 .formatted(ENDPOINT, address()));
         assertEquals("{\"Interface\":{}}", created);
         assertEquals(
-                List.of("169.254.1.1/32", "10.100.0.0/16"),
+                List.of("169.254.1.1/32", "10.100.0.0/17", "10.100.128.0/18"),
                 JsonMapper.shared().readTree(join()).findValuesAsString("Destination"));
     }
 
