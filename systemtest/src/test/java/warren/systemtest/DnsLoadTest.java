@@ -119,6 +119,9 @@ final class DnsLoadTest {
     @Test
     void killedContainersLeaveNoNamespaceOrSocket() {
         cluster.onB.run("db", List.of("--network=warren"), "sleep", "inf");
+        // The node's listeners on 169.254.1.1 open with its first container, and stay.
+        cluster.onA.run("first", List.of("--network=warren"), "sleep", "inf");
+        cluster.onA.sh("first", "dig @169.254.1.1 db");
         long namespaces = namespaces();
         long descriptors = descriptors();
         // Each also leaves a TCP connection to the resolver open.
@@ -137,7 +140,7 @@ final class DnsLoadTest {
         assertEquals(namespaces + CONTAINERS, namespaces());
         assertTrue(descriptors() >= descriptors + CONTAINERS, "the agent has a socket in each");
 
-        cluster.a.machine().sh("docker kill $(docker ps --quiet)");
+        cluster.a.machine().sh("docker kill $(docker ps --quiet --filter name=^c)");
         Await.until(
                 "back to %d namespaces and %d descriptors".formatted(namespaces, descriptors),
                 Await.PATIENCE,
