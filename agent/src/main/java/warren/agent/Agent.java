@@ -39,10 +39,6 @@ public final class Agent {
     /// stops at once.
     private static final int STOP_SECONDS = 10;
 
-    /// How often memory goes back to the system. The serial collector frees it only when it goes
-    /// through the whole heap, which it puts off as long as it can.
-    private static final int TIDY_MINUTES = 2;
-
     private Agent() {}
 
     /// Call this before anything else in the process, even before reading a file.
@@ -72,8 +68,10 @@ public final class Agent {
                     tunnel(config),
                     () -> {
                         tellSystemd();
-                        while (!told.await(TIDY_MINUTES, TimeUnit.MINUTES)) {
-                            System.gc();
+                        HeapTrimmer heap =
+                                new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+                        while (!told.await(HeapTrimmer.INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+                            heap.trim();
                         }
                     });
         } finally {
