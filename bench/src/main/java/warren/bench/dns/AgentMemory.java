@@ -36,10 +36,6 @@ record AgentMemory(double resident, double liveHeap) {
         return growth;
     }
 
-    AgentMemory minus(AgentMemory other) {
-        return new AgentMemory(resident - other.resident, liveHeap - other.liveHeap);
-    }
-
     void print(String label) {
         System.out.printf(Locale.ROOT, "| %s | %.1f | %.2f |%n", label, resident, liveHeap);
     }

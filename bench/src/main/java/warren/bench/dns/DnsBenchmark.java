@@ -5,14 +5,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import warren.lab.DockerCluster;
-import warren.lab.Fixtures;
 import warren.lab.UpstreamDns;
 import warren.linux.namespace.NetworkNamespace;
 
 /// Compares lookup latency with Docker's own resolver, then measures the agent's memory.
 public final class DnsBenchmark {
-    /// The last release without a resolver in each container.
-    private static final String BASELINE = "3e15212";
 
     private DnsBenchmark() {}
 
@@ -32,12 +29,7 @@ public final class DnsBenchmark {
         System.out.println(
                 "| Added by " + containers + " containers | RSS (MiB) | Live heap (MiB) |");
         System.out.println("|---|---|---|");
-        Measurement<AgentMemory> growth = cluster -> AgentMemory.growth(cluster, containers);
-        AgentMemory current = measure(launcher, growth);
-        current.print("This build");
-        AgentMemory baseline = measure(Fixtures.path("old-release", BASELINE), growth);
-        baseline.print("Release " + BASELINE);
-        current.minus(baseline).print("Difference");
+        measure(launcher, cluster -> AgentMemory.growth(cluster, containers)).print("Agent");
     }
 
     private interface Measurement<T> {
