@@ -7,7 +7,7 @@
 
   <groupId>warren</groupId>
   <artifactId>warren</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Warren</name>
   <description>One encrypted network for containers on several machines.</description>
