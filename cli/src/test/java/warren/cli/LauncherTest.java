@@ -3,6 +3,7 @@ package warren.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -94,6 +95,34 @@ final class LauncherTest {
         Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$PATH\"\n");
         Result result = run(launcher, Map.of("WARREN_JAVA_HOME", jdk.toString(), "PATH", "/bin"));
         assertEquals(List.of("/bin:/usr/sbin:/sbin"), result.out());
+    }
+
+    @Test
+    void prefersTheBundledRuntime() throws Exception {
+        Path bundled = jdk("dist with blanks/runtime", "25").toRealPath();
+        List<String> words =
+                run(launcher, Map.of("WARREN_JAVA_HOME", jdk("j", "25").toString())).out();
+        assertEquals(bundled.resolve("bin/java").toString(), words.getFirst());
+        assertFalse(words.contains("--module-path"), words.toString());
+    }
+
+    @Test
+    void exportsABuildIdThatFollowsTheJarsAndTheRuntime() throws Exception {
+        Path runtime = jdk("dist with blanks/runtime", "25");
+        Files.writeString(runtime.resolve("bin/java"), "#!/bin/sh\necho \"$WARREN_BUILD\"\n");
+        for (String file : List.of("lib/a.jar", "runtime/modules")) {
+            String first = buildIdWith(file, "one");
+            assertTrue(first.matches("[0-9a-f]{12}"), first);
+            assertNotEquals(first, buildIdWith(file, "two"));
+            assertEquals(first, buildIdWith(file, "one"));
+        }
+    }
+
+    private String buildIdWith(String file, String content) throws Exception {
+        Path dist = launcher.getParent().getParent();
+        Files.writeString(dist.resolve(file), content);
+        assertEquals(0, run(PACKAGING.resolve("build-id"), Map.of(), dist.toString()).code());
+        return run(launcher, Map.of("WARREN_BUILD", "inherited")).out().getFirst();
     }
 
     @Test
