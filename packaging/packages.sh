@@ -28,6 +28,11 @@ package_of() {
         depmod) echo kmod ;;
         xz) echo xz-utils ;;
         find) echo findutils ;;
+        strip | objdump) echo binutils ;;
+        dpkg-deb) echo dpkg ;;
+        dpkg-shlibdeps) echo dpkg-dev ;;
+        rpmbuild) echo rpm ;;
+        man) echo man-db ;;
         cmp) echo diffutils ;;
         qemu-system-x86_64) echo qemu-system-x86 ;;
         nsenter | unshare | setpriv | flock | pivot_root) echo util-linux ;;
@@ -48,6 +53,7 @@ local_names() {
             dnf:procps) echo procps-ng ;;
             dnf:bind9-dnsutils) echo bind-utils ;;
             dnf:xz-utils) echo xz ;;
+            dnf:rpm) echo rpm-build ;;
             dnf:mount) echo util-linux ;;
             dnf:shellcheck) echo ShellCheck ;;
             dnf:libipsec-mb[0-9]) echo intel-ipsec-mb ;;
