@@ -57,9 +57,10 @@ final class ArchitectureTest {
             agent.firewall may use kernel
             agent.path may use kernel
             agent.container may use kernel store
-            agent.tunnel may use kernel path store
+            agent.process may use
+            agent.tunnel may use process kernel path store
             agent.dns may use kernel firewall container
-            agent.host may use dns loop kernel firewall container tunnel
+            agent.host may use dns process loop kernel firewall container tunnel
             agent.probe may use loop host kernel firewall path
             agent.member may use loop store host
             agent.names may use config dns host kernel container member

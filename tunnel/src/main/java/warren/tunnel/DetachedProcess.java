@@ -17,13 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import warren.linux.Processes;
+import warren.linux.errno.Errno;
+import warren.linux.errno.ErrnoException;
 
 /// A process that outlives the process that started it, in a session of its own: `warren wireguard
 /// -f IFACE` or `warren relay`. It reports on its standard output that it is ready, or why it
 /// failed. Thread-safe.
 public final class DetachedProcess {
     /// Set for the process left behind: it reports on its standard output.
-    static final String REPORT_VARIABLE = "WARREN_TUNNEL_REPORT";
+    public static final String REPORT_VARIABLE = "WARREN_TUNNEL_REPORT";
 
     /// The alias that the interface gets before the socket appears (`ip link set … alias`).
     public static final String ALIAS_VARIABLE = "WARREN_TUNNEL_ALIAS";
@@ -59,9 +62,25 @@ public final class DetachedProcess {
         builder.environment().putAll(variables);
         builder.redirectInput(new File("/dev/null"));
         builder.redirectError(errors);
-        DetachedProcess started = new DetachedProcess(name, builder.start());
+        return of(name, builder.start());
+    }
+
+    /// Follows a process that was started with [#REPORT_VARIABLE] in some other way.
+    public static DetachedProcess of(String name, Process process) {
+        DetachedProcess started = new DetachedProcess(name, process);
         Thread.ofVirtual().start(started::listen);
         return started;
+    }
+
+    /// Called by the process itself, to leave its parent's session.
+    static void leaveSession() throws IOException {
+        try {
+            Processes.detach();
+        } catch (ErrnoException e) {
+            if (e.errno() != Errno.EPERM) { // under systemd it already leads its own
+                throw e;
+            }
+        }
     }
 
     private void listen() {

@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
-import warren.linux.Processes;
+import warren.linux.udp.UdpPort;
 import warren.tunnel.relay.Relay;
 import warren.tunnel.relay.RelayOptions;
 
@@ -21,9 +21,14 @@ public final class RelayProcess {
         boolean reporting = System.getenv(DetachedProcess.REPORT_VARIABLE) != null;
         try {
             if (reporting) {
-                Processes.detach();
+                DetachedProcess.leaveSession();
             }
             TunnelLog.configure(System.getenv("LOG_LEVEL"), err);
+            Standby standby = Standby.of(System.getenv());
+            if (standby != null) {
+                boolean _ = isFree(options); // loads its classes before the gap
+                standby.await(() -> isFree(options));
+            }
             Relay.run(
                     options,
                     () -> {
@@ -43,5 +48,13 @@ public final class RelayProcess {
                     .println(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         }
         return WireguardProcess.FAILED;
+    }
+
+    private static boolean isFree(RelayOptions options) {
+        try (UdpPort _ = UdpPort.open(options.port())) {
+            return !Relay.isRunning(options.directory());
+        } catch (IOException _) {
+            return false;
+        }
     }
 }

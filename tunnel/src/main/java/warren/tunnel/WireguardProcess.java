@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import warren.linux.Processes;
+import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.linux.tun.Tun;
@@ -94,7 +94,7 @@ public final class WireguardProcess {
         boolean reporting = environment.containsKey(DetachedProcess.REPORT_VARIABLE);
         try {
             if (reporting) {
-                Processes.detach();
+                DetachedProcess.leaveSession();
             }
             TunnelLog.configure(environment.get("LOG_LEVEL"), err);
             String queues = environment.get(Queues.VARIABLE);
@@ -108,6 +108,7 @@ public final class WireguardProcess {
                             Queues.areShared(queues, processors),
                             UapiClient.SOCKET_DIRECTORY,
                             TunnelOptions.STATE_DIRECTORY);
+            standBy(options);
             return serve(options, reporting);
         } catch (AccessDeniedException e) {
             (reporting ? out : err)
@@ -117,6 +118,17 @@ public final class WireguardProcess {
             String line = Objects.requireNonNullElse(e.getMessage(), e.toString());
             (reporting ? out : err).println(line);
             return FAILED;
+        }
+    }
+
+    private void standBy(TunnelOptions options) throws IOException {
+        Standby standby = Standby.of(environment);
+        if (standby != null) {
+            WireguardTraining.warmUp(options);
+            try (Rtnetlink rtnetlink = Rtnetlink.open()) {
+                Link _ = rtnetlink.link(options.name()); // loads its classes before the gap
+                standby.await(() -> rtnetlink.link(options.name()) == null);
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import warren.tunnel.device.Offloads;
 import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.uapi.UapiClient;
+import warren.wireguard.Aead;
 import warren.wireguard.X25519;
 
 /// The training run that fills the AOT cache of the tunnel process, once per build. Two devices of
@@ -70,13 +71,32 @@ public final class WireguardTraining {
 
     /// @throws IOException if no packet arrives
     static void train(long nanos) throws IOException, InterruptedException {
+        run(AeadChoice.choose(null), nanos);
+    }
+
+    /// Runs one handshake, so that a tunnel that replaces another has its code loaded beforehand.
+    static void warmUp(TunnelOptions options) {
+        try {
+            run(options.aead(), 0);
+        } catch (IOException e) {
+            System.getLogger(WireguardTraining.class.getName())
+                    .log(System.Logger.Level.WARNING, "Warm-up failed: {0}", e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void run(Aead aead, long nanos) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("warren-training-");
         try (TunPipe left = TunPipe.open("train0");
                 TunPipe right = TunPipe.open("train1");
-                UserspaceDevice a = start(directory, "train0", left, true);
-                UserspaceDevice b = start(directory, "train1", right, false)) {
+                UserspaceDevice a = start(directory, "train0", left, aead, true);
+                UserspaceDevice b = start(directory, "train1", right, aead, false)) {
             configure(directory);
             awaitSession(left, right);
+            if (nanos == 0) {
+                return;
+            }
             long end = System.nanoTime() + nanos;
             Thread other = Thread.ofPlatform().daemon().start(() -> carry(left, right, end));
             long arrived = carry(right, left, end);
@@ -95,17 +115,10 @@ public final class WireguardTraining {
     }
 
     /// @param shared whether one thread serves both directions
-    private static UserspaceDevice start(Path directory, String name, TunPipe pipe, boolean shared)
+    private static UserspaceDevice start(
+            Path directory, String name, TunPipe pipe, Aead aead, boolean shared)
             throws IOException {
-        var options =
-                new TunnelOptions(
-                        name,
-                        AeadChoice.choose(null),
-                        Offloads.ALL,
-                        1,
-                        shared,
-                        directory,
-                        directory);
+        var options = new TunnelOptions(name, aead, Offloads.ALL, 1, shared, directory, directory);
         return UserspaceDevice.start(options, pipe::tun);
     }
 

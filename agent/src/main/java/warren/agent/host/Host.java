@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Plug;
 import warren.agent.dns.DnsHandler;
@@ -77,6 +78,11 @@ public interface Host extends InstantSource {
     ///
     /// @return whether it does so already
     boolean relay(Path directory) throws IOException;
+
+    /// Why the tunnel or relay still runs an earlier build, one sentence each. Any thread.
+    default List<String> outdatedProcesses() {
+        return List.of();
+    }
 
     /// Connects to a member's join port.
     JoinConnection dial(InetAddress address, int port) throws IOException;

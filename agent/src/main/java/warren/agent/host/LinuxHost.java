@@ -14,8 +14,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Plug;
 import warren.agent.container.VethPlug;
 import warren.agent.dns.DnsHandler;
@@ -27,6 +30,9 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.loop.Loop;
 import warren.agent.loop.ThreadLoop;
+import warren.agent.process.ProcessStarter;
+import warren.agent.process.RelaySupervisor;
+import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.Tunnel;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
@@ -41,7 +47,7 @@ public final class LinuxHost implements Host {
 
     private final Tunnel tunnel;
     private final SecureRandom random = new SecureRandom();
-    private final RelayStarter relay = new RelayStarter();
+    private volatile @Nullable RelaySupervisor relay;
 
     public LinuxHost(Tunnel tunnel) {
         this.tunnel = tunnel;
@@ -169,7 +175,24 @@ public final class LinuxHost implements Host {
 
     @Override
     public boolean relay(Path directory) throws IOException {
-        return relay.ensure(directory);
+        RelaySupervisor supervisor = relay;
+        if (supervisor == null) {
+            supervisor =
+                    new RelaySupervisor(
+                            new ProcessStarter(Launcher.ofThisProcess(), System.getenv()),
+                            directory);
+            relay = supervisor;
+        }
+        return supervisor.ensure();
+    }
+
+    @Override
+    public List<String> outdatedProcesses() {
+        RelaySupervisor supervisor = relay;
+        return Stream.concat(
+                        Stream.ofNullable(tunnel().replacementProblem()),
+                        Stream.ofNullable(supervisor == null ? null : supervisor.problem()))
+                .toList();
     }
 
     @Override

@@ -53,6 +53,7 @@ final class NodeHealth {
             problems.add(NftFeature.MASQUERADE.absence());
         }
         problems.addAll(parts.names.problems());
+        problems.addAll(parts.host.outdatedProcesses());
         problems.addAll(parts.tunnel.disputes());
         problems.addAll(parts.networks.problems());
         problems.addAll(Mistaken.doubled(parts.gossip.view()));

@@ -85,6 +85,10 @@ final class RelayDesk {
                     members.put(member, new Entry(at, host.nanoTime()));
                 }
             }
+            if (members.isEmpty()) {
+                stop(); // an idle relay may be outdated, and is started again on demand
+                return;
+            }
             try {
                 write(); // the limit may be another
             } catch (IOException e) {

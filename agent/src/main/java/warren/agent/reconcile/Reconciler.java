@@ -274,7 +274,7 @@ public final class Reconciler {
     }
 
     private long duty(long nowNanos) throws IOException {
-        if (nextPassNanos - nowNanos <= 0 || !filter.isGuarded()) {
+        if (nextPassNanos - nowNanos <= 0 || !filter.isGuarded() || tunnel.isReplacing()) {
             pass(nowNanos);
             nextTrialNanos = host.nanoTime() + lookNanos(0);
         } else if (nextTrialNanos - nowNanos <= 0) {

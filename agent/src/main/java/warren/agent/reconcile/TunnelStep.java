@@ -120,6 +120,10 @@ public final class TunnelStep {
         return tunnel.isStarting();
     }
 
+    boolean isReplacing() {
+        return tunnel.isReplacing();
+    }
+
     DeviceState state() throws IOException {
         return tunnel.state();
     }

@@ -4,29 +4,15 @@ package warren.agent.tunnel;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
-import warren.net.PeerConfig;
-import warren.net.PeerState;
 
 /// A tunnel that takes the place of one of another kind, as when the kernel or the setting changed
 /// since the agent last ran. Key, port and peers move along, with the endpoints that they were last
 /// heard from; sessions cannot, so peers that were in touch are greeted at once.
 public final class MovingTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(MovingTunnel.class.getName());
-
-    /// Seconds, until the first pass says otherwise. The first keepalive leaves at once.
-    private static final int WAKING_KEEPALIVE = 25;
-
-    /// How long the new device tries to get the port, which the old one's process holds until it
-    /// has ended.
-    private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    private static final long RETRY_MILLIS = 20;
 
     private final Tunnel chosen;
     private final Tunnel former;
@@ -72,6 +58,16 @@ public final class MovingTunnel implements Tunnel {
     }
 
     @Override
+    public boolean isReplacing() {
+        return chosen.isReplacing();
+    }
+
+    @Override
+    public @Nullable String replacementProblem() {
+        return chosen.replacementProblem();
+    }
+
+    @Override
     public Found ensure() throws IOException {
         if (!hasLooked) {
             pack();
@@ -79,7 +75,7 @@ public final class MovingTunnel implements Tunnel {
         }
         Found found = chosen.ensure();
         if (luggage != null) {
-            unpack(luggage);
+            DeviceTransfer.restore(luggage, chosen);
             luggage.destroy();
             luggage = null;
         }
@@ -102,53 +98,6 @@ public final class MovingTunnel implements Tunnel {
                 former.kind(),
                 kind(),
                 state.peers().size());
-    }
-
-    private void unpack(DeviceState state) throws IOException {
-        DeviceConfig config = config(state, Instant.now());
-        long begin = System.nanoTime();
-        while (true) {
-            try {
-                chosen.apply(config);
-                return;
-            } catch (IOException e) {
-                if (System.nanoTime() - begin > PORT_NANOS) {
-                    throw e;
-                }
-                pause();
-            }
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the agent is stopping");
-        }
-    }
-
-    private static DeviceConfig config(DeviceState state, Instant now) {
-        List<PeerConfig> peers = state.peers().stream().map(peer -> config(peer, now)).toList();
-        DeviceConfig config =
-                DeviceConfig.unchanged()
-                        .withListenPort(state.listenPort())
-                        .withFwmark(state.fwmark())
-                        .withPeers(peers);
-        return state.privateKey() == null ? config : config.withPrivateKey(state.privateKey());
-    }
-
-    private static PeerConfig config(PeerState peer, Instant now) {
-        PeerConfig config =
-                PeerConfig.of(peer.publicKey())
-                        .withPresharedKey(peer.presharedKey())
-                        .withAllowedIps(peer.allowedIps())
-                        .withPersistentKeepalive(
-                                PeerState.isFresh(peer.lastHandshake(), now)
-                                        ? WAKING_KEEPALIVE
-                                        : peer.persistentKeepalive());
-        return peer.endpoint() == null ? config : config.withEndpoint(peer.endpoint());
     }
 
     @Override

@@ -2,6 +2,7 @@
 package warren.agent.tunnel;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 
@@ -9,7 +10,7 @@ import warren.net.DeviceState;
 ///
 /// | call     | no device           | device there                                   |
 /// |----------|---------------------|------------------------------------------------|
-/// | `ensure` | makes one           | leaves it, sessions included                   |
+/// | `ensure` | makes one           | leaves it, unless outdated                     |
 /// | `state`  | fails               | what it has                                    |
 /// | `apply`  | fails               | changes what is said, leaves the rest          |
 /// | `remove` | nothing             | takes it away, with its interface              |
@@ -30,6 +31,16 @@ public interface Tunnel {
     /// Whether [#ensure()] has begun to make the device, and it is not ready yet. Called on any
     /// thread.
     boolean isStarting();
+
+    /// Whether an outdated device is being replaced, so that [#ensure()] should be called soon.
+    default boolean isReplacing() {
+        return false;
+    }
+
+    /// Why the device still runs an earlier build; null if it does not. Called on any thread.
+    default @Nullable String replacementProblem() {
+        return null;
+    }
 
     /// What [#ensure()] found.
     enum Found {

@@ -2,6 +2,8 @@
 package warren.agent.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,15 +14,19 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.Eventually;
 import warren.agent.kernel.Snapshot;
+import warren.agent.process.ProcessStarter;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.linux.route.Rtnetlink;
+import warren.net.DeviceConfig;
 
 /// The contract against the real device, in a network namespace of the test.
 @Tag("root")
@@ -64,7 +70,7 @@ class UserspaceTunnelTest extends TunnelContract {
         UserspaceTunnel slow =
                 new UserspaceTunnel(
                         "wagt1",
-                        launcher,
+                        new ProcessStarter(launcher, Map.of()),
                         Path.of("/run/wireguard"),
                         directory.resolve("slow.log"),
                         Duration.ofMillis(500));
@@ -99,6 +105,47 @@ class UserspaceTunnelTest extends TunnelContract {
                         directory,
                         directory.resolve("crash.log"));
         assertEquals(Tunnel.Found.STARTED, crashing.ensure());
+    }
+
+    private static UserspaceTunnel ofBuild(String build, String program) {
+        return new UserspaceTunnel(
+                "wagt3",
+                new ProcessStarter(
+                        List.of("ip", "netns", "exec", "wagtun", program),
+                        Map.of("WARREN_BUILD", build)),
+                Path.of("/run/wireguard"),
+                directory.resolve("builds.log"),
+                Duration.ofMinutes(2));
+    }
+
+    @Test
+    void onlyAWorkingProcessOfAnotherBuildReplacesTheRunningOne() throws IOException {
+        UserspaceTunnel first = ofBuild("a", script().toString());
+        try {
+            first.ensure();
+            first.apply(DeviceConfig.unchanged().withListenPort(51999));
+
+            UserspaceTunnel same = ofBuild("a", "false");
+            assertEquals(Tunnel.Found.RUNNING, same.ensure());
+            assertFalse(same.isReplacing());
+            assertNull(same.replacementProblem());
+
+            UserspaceTunnel broken = ofBuild("b", "false");
+            Eventually.holds(
+                    "it gives up",
+                    () -> broken.ensure() == Tunnel.Found.RUNNING && !broken.isReplacing());
+            assertTrue(broken.replacementProblem().contains("exited with code 1"));
+
+            UserspaceTunnel next = ofBuild("c", script().toString());
+            assertEquals(Tunnel.Found.RUNNING, next.ensure());
+            assertFalse(next.isStarting(), "traffic is not waiting");
+            Eventually.holds("it takes over", () -> next.ensure() == Tunnel.Found.STARTED);
+            assertEquals(51999, next.state().listenPort());
+            assertEquals(Tunnel.Found.RUNNING, next.ensure());
+            assertFalse(next.isReplacing());
+        } finally {
+            first.remove();
+        }
     }
 
     @AfterAll

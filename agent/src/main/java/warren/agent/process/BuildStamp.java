@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.process;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Records which build a running tunnel or relay has, and so decides when to replace it. A process
+/// without a stamp comes from a release that wrote none. One thread, except for [#problem].
+public final class BuildStamp {
+    private static final Logger LOG = System.getLogger(BuildStamp.class.getName());
+
+    private static final Duration RETRY = Duration.ofMinutes(5);
+
+    /// Tells the running process from any earlier one.
+    public interface Instance {
+        String identify() throws IOException;
+    }
+
+    private final String role;
+    private final Path file;
+    private final String build;
+    private final Instance instance;
+    private boolean current;
+    private long failedNanos;
+    private volatile @Nullable String problem;
+
+    /// @param build the agent's; if it is empty, no process is outdated
+    public BuildStamp(String role, Path file, String build, Instance instance) {
+        this.role = role;
+        this.file = file;
+        this.build = build;
+        this.instance = instance;
+        this.current = build.isEmpty();
+    }
+
+    /// Whether the running process is outdated and no attempt to replace it has failed recently.
+    public boolean isReplacementDue() throws IOException {
+        if (current || (problem != null && System.nanoTime() - failedNanos < RETRY.toNanos())) {
+            return false;
+        }
+        current = Files.exists(file) && Files.readString(file).equals(text());
+        return !current;
+    }
+
+    /// Notes that this agent has started the running process.
+    public void started() {
+        current = true;
+        problem = null;
+        try {
+            Files.writeString(file, text());
+        } catch (IOException e) { // costs one unnecessary replacement
+            LOG.log(Level.WARNING, "cannot write {0} reason={1}", file, e.toString());
+        }
+    }
+
+    public void replacementFailed(IOException cause) {
+        failedNanos = System.nanoTime();
+        problem =
+                "the "
+                        + role
+                        + " still runs the previous build, because replacing it failed ("
+                        + cause.getMessage()
+                        + "); the agent retries every "
+                        + RETRY.toMinutes()
+                        + " minutes";
+        LOG.log(Level.WARNING, "{0}", problem);
+    }
+
+    /// Why the process is still outdated; null if it is not.
+    public @Nullable String problem() {
+        return problem;
+    }
+
+    private String text() throws IOException {
+        return build + " " + instance.identify() + "\n";
+    }
+}

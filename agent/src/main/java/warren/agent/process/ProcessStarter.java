@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import warren.tunnel.DetachedProcess;
+
+/// Starts a tunnel or relay: in its own unit if the agent runs in the packaged systemd service, and
+/// otherwise as a detached child. Immutable.
+///
+/// @param launcher the command that runs Warren
+/// @param environment the agent's
+public record ProcessStarter(List<String> launcher, Map<String, String> environment) {
+    private static final String LOG_LEVEL = "LOG_LEVEL";
+    private static final Path UNIT_FILES = Path.of("/run/warren/units");
+
+    public ProcessStarter {
+        launcher = List.copyOf(launcher);
+        environment = Map.copyOf(environment);
+    }
+
+    /// Identifies the installed code and runtime; empty if the launcher script did not start us.
+    public String build() {
+        return environment.getOrDefault("WARREN_BUILD", "");
+    }
+
+    /// @param log takes a child's error output; a unit logs to the journal
+    public DetachedProcess startTunnel(String name, Map<String, String> variables, Path log)
+            throws IOException {
+        return start("tunnel", List.of("wireguard", "-f", name), variables, log);
+    }
+
+    DetachedProcess startRelay(Path directory, Map<String, String> variables) throws IOException {
+        return start(
+                "relay",
+                List.of("relay", "--directory", directory.toString()),
+                variables,
+                directory.resolve("log"));
+    }
+
+    private DetachedProcess start(
+            String role, List<String> arguments, Map<String, String> extra, Path log)
+            throws IOException {
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.keySet().removeIf(name -> !name.matches("WARREN\\w+|JAVA_HOME"));
+        // At the process's own default level, its log would grow without limit.
+        variables.put(LOG_LEVEL, environment.getOrDefault(LOG_LEVEL, "error"));
+        variables.putAll(extra);
+        if (!"1".equals(environment.get("WARREN_SYSTEMD"))) {
+            List<String> command = Stream.concat(launcher.stream(), arguments.stream()).toList();
+            return DetachedProcess.start(
+                    command, role, variables, ProcessBuilder.Redirect.to(log.toFile()));
+        }
+        variables.put(DetachedProcess.REPORT_VARIABLE, "1");
+        variables.put("ARGUMENT", arguments.getLast());
+        String unit = "warren-" + role + "@" + build();
+        return DetachedProcess.of(
+                unit, UnitProcess.start(Systemctl::run, UNIT_FILES, unit, variables));
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.tunnel;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import warren.net.DeviceConfig;
+import warren.net.DeviceState;
+import warren.net.PeerConfig;
+import warren.net.PeerState;
+
+/// Gives a new WireGuard device the key, port and peers of the one that it replaces. Sessions
+/// cannot
+/// be copied, so it starts a handshake with each peer that had one.
+final class DeviceTransfer {
+    /// Seconds, until the first pass says otherwise. The first keepalive leaves at once.
+    private static final int WAKING_KEEPALIVE = 25;
+
+    /// How long the new device tries to get the port, which the old one's process holds until it
+    /// has ended.
+    private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long RETRY_MILLIS = 20;
+
+    private DeviceTransfer() {}
+
+    static void restore(DeviceState state, Tunnel target) throws IOException {
+        DeviceConfig config = config(state, Instant.now());
+        long begin = System.nanoTime();
+        while (true) {
+            try {
+                target.apply(config);
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - begin > PORT_NANOS) {
+                    throw e;
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() throws IOException {
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent is stopping");
+        }
+    }
+
+    private static DeviceConfig config(DeviceState state, Instant now) {
+        List<PeerConfig> peers = state.peers().stream().map(peer -> config(peer, now)).toList();
+        DeviceConfig config =
+                DeviceConfig.unchanged()
+                        .withListenPort(state.listenPort())
+                        .withFwmark(state.fwmark())
+                        .withPeers(peers);
+        return state.privateKey() == null ? config : config.withPrivateKey(state.privateKey());
+    }
+
+    private static PeerConfig config(PeerState peer, Instant now) {
+        PeerConfig config =
+                PeerConfig.of(peer.publicKey())
+                        .withPresharedKey(peer.presharedKey())
+                        .withAllowedIps(peer.allowedIps())
+                        .withPersistentKeepalive(
+                                PeerState.isFresh(peer.lastHandshake(), now)
+                                        ? WAKING_KEEPALIVE
+                                        : peer.persistentKeepalive());
+        return peer.endpoint() == null ? config : config.withEndpoint(peer.endpoint());
+    }
+}

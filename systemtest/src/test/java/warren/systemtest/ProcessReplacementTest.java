@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.lab.Await;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.Nat;
+import warren.lab.WarrenNode;
+
+/// An upgraded agent replaces the tunnel and relay of the last release, under traffic. Nodes `a`
+/// and
+/// `b` are behind symmetric NATs, and `c` relays for them. The test prints each outage.
+@Tag("root")
+@Tag("long")
+final class ProcessReplacementTest {
+    private static final int TUNNEL = 51820;
+    private static final int RELAY = 51822;
+
+    @AutoClose private final Lan internet = new Lan();
+    @AutoClose private final Lan home = new Lan(1);
+    @AutoClose private final Lan office = new Lan(1);
+
+    @Test
+    void replacesEachOutdatedProcessOnce() {
+        WarrenNode a = oldNode(home, "a", 2);
+        WarrenNode b = oldNode(office, "b", 2);
+        WarrenNode c = oldNode(internet, "c", 3);
+        Nat.SYMMETRIC.between(home, internet, 11);
+        Nat.SYMMETRIC.between(office, internet, 12);
+        c.init();
+        a.join(c);
+        b.join(c);
+        Interruption.containers(a, b);
+
+        Interruption.assertRecovers(a, b, "receiver's tunnel", 1, () -> upgrade(b, TUNNEL));
+        Interruption.assertRecovers(a, b, "sender's tunnel", 1, () -> upgrade(a, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay", 1, () -> upgrade(c, RELAY, TUNNEL));
+
+        Await.until(
+                "both builds are recorded",
+                () ->
+                        c.machine()
+                                .sh("cat /run/warren/tunnel.build /run/warren/relay/build | wc -l")
+                                .strip()
+                                .equals("2"));
+        List<String> before = List.of(process(c, TUNNEL), process(c, RELAY));
+        c.upgrade(Dist.launcher());
+        c.awaitAlivePeers(2);
+        c.awaitHealthy();
+        assertTrue(
+                ProcessHandle.of(c.agent().pid())
+                        .orElseThrow()
+                        .children()
+                        .noneMatch(child -> child.info().command().orElse("").endsWith("/java")),
+                "it starts no replacement");
+        assertEquals(before, List.of(process(c, TUNNEL), process(c, RELAY)));
+    }
+
+    private static WarrenNode oldNode(Lan lan, String name, int host) {
+        return new WarrenNode(lan.machine(name, host), Fixtures.path("old-release", "3e15212"));
+    }
+
+    private static void upgrade(WarrenNode node, Integer... ports) {
+        Map<Integer, String> old =
+                Stream.of(ports)
+                        .collect(Collectors.toMap(port -> port, port -> process(node, port)));
+        node.upgrade(Dist.launcher());
+        old.forEach(
+                (port, pid) ->
+                        Await.until(
+                                "a new process has port " + port,
+                                Await.PATIENCE,
+                                () -> !List.of("", pid).contains(process(node, port)),
+                                node::log));
+    }
+
+    /// The ID of the process on a UDP port; empty if there is none.
+    private static String process(WarrenNode node, int port) {
+        return node.machine()
+                .sh("ss -Hulnp sport = " + port + " | sed -n 's/.*pid=\\([0-9]*\\).*/\\1/p;q'")
+                .strip();
+    }
+}
