@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -13,9 +14,11 @@ import java.util.concurrent.TimeUnit;
 import warren.agent.api.HttpApi;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TunnelKind;
+import warren.agent.engine.ActivatedSocket;
 import warren.agent.host.LinuxHost;
 import warren.agent.kernel.Ipv6;
 import warren.agent.node.Daemon;
+import warren.agent.node.Teardown;
 import warren.agent.store.AgentLock;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
@@ -30,8 +33,7 @@ import warren.linux.Processes;
 /// `warren agent`: the node's daemon. Runs until SIGTERM or Ctrl-C. It then leaves the tunnel, the
 /// routes and the containers as they are, so that traffic goes on.
 ///
-/// To remove the tunnel as well, delete its interface (`ip link delete wg0`) after the agent has
-/// stopped. This also removes the addresses and routes, and ends the process of a userspace tunnel.
+/// [#tearDown] removes those too.
 public final class Agent {
     private static final Logger LOG = System.getLogger(Agent.class.getName());
 
@@ -79,6 +81,24 @@ public final class Agent {
         }
     }
 
+    /// Disconnects this host and keeps its state, from which the next agent resumes.
+    ///
+    /// @throws IOException if an agent is running, or something could not be removed
+    public static void tearDown() throws IOException {
+        if (!Processes.isRoot()) {
+            throw new IOException("teardown removes interfaces and routes; run it as root");
+        }
+        Logs.configure(false);
+        AgentConfig config = AgentConfig.standard(); // links are found by alias, not by name
+        Path run = privateDirectory(config.runDirectory());
+        try (AgentLock _ = AgentLock.take(run.resolve(ControlClient.LOCK))) {
+            Teardown.run(
+                    new LinuxHost(KernelTunnel.open(config.interfaceName())),
+                    config,
+                    new NodeFiles(StateDirectory.open(config.stateDirectory())));
+        }
+    }
+
     /// Shortens the JDK's DNS cache. A node that is alone resolves its seeds again every few
     /// seconds; the JDK would repeat an old answer for 30 s, and an old failure for 10 s.
     private static void forgetNamesSoon() {
@@ -96,7 +116,8 @@ public final class Agent {
                                 config,
                                 new NodeFiles(StateDirectory.open(config.stateDirectory())))) {
             daemon.start();
-            try (HttpApi _ = HttpApi.start(daemon, config.socket())) {
+            try (HttpApi _ = HttpApi.start(daemon, config.socket());
+                    Closeable _ = ActivatedSocket.start()) {
                 LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
                 visit.run();
             }

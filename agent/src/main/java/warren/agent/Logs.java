@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.logging.ConsoleHandler;
@@ -11,7 +14,9 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Configures the log; nothing else does. Everything goes to standard error, one line per message:
 /// `TIME LEVEL LOGGER: sentence key=value`. Libraries log only warnings and errors.
@@ -31,7 +36,8 @@ final class Logs {
             root.removeHandler(handler);
         }
         Handler stderr = new ConsoleHandler();
-        stderr.setFormatter(new Line());
+        stderr.setFormatter(
+                new Line(isJournal(System.getenv("JOURNAL_STREAM"), Path.of("/proc/self/fd/2"))));
         stderr.setLevel(Level.ALL);
         root.addHandler(stderr);
         root.setLevel(Level.WARNING);
@@ -39,14 +45,33 @@ final class Logs {
         OURS.setLevel(verbose ? Level.FINE : Level.INFO);
     }
 
+    /// Child processes inherit `JOURNAL_STREAM` even if their output is redirected, so its device
+    /// and inode must match.
+    static boolean isJournal(@Nullable String stream, Path output) {
+        try {
+            return stream != null
+                    && stream.equals(
+                            Files.getAttribute(output, "unix:dev")
+                                    + ":"
+                                    + Files.getAttribute(output, "unix:ino"));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// One line per record. A stack trace follows on its own lines.
     static final class Line extends Formatter {
+        private final boolean journal;
+
+        /// @param journal whether lines start with a syslog priority instead of the time
+        Line(boolean journal) {
+            this.journal = journal;
+        }
+
         @Override
         public String format(LogRecord event) {
             StringBuilder line =
                     new StringBuilder()
-                            .append(Instant.now().truncatedTo(ChronoUnit.MILLIS))
-                            .append(' ')
                             .append(level(event.getLevel()))
                             .append(' ')
                             .append(event.getLoggerName())
@@ -58,7 +83,19 @@ final class Logs {
                 event.getThrown().printStackTrace(new PrintWriter(trace));
                 line.append(trace);
             }
-            return line.toString();
+            if (!journal) {
+                return Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line;
+            }
+            String priority =
+                    switch (level(event.getLevel())) {
+                        case "ERROR" -> "<3>";
+                        case "WARN" -> "<4>";
+                        case "INFO" -> "<6>";
+                        default -> "<7>";
+                    };
+            return line.toString()
+                    .lines()
+                    .collect(Collectors.joining("\n" + priority, priority, "\n"));
         }
 
         /// Formats the message with numbers as plain text: `MessageFormat` would write an MTU as

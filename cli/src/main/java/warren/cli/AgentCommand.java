@@ -6,8 +6,8 @@ import java.util.List;
 import warren.agent.Agent;
 import warren.agent.config.AgentConfig;
 
-/// `warren agent`: runs this node's daemon in the foreground. No other command loads the agent's
-/// classes.
+/// `warren agent` runs this node's daemon in the foreground, and `warren teardown` cleans up after
+/// it. No other command loads the agent's classes.
 final class AgentCommand {
     private static final int MAX_PORT = 65_535;
 
@@ -24,6 +24,17 @@ final class AgentCommand {
                     List.of(),
                     List.of(INTERFACE, PORT, VERBOSE),
                     AgentCommand::run);
+
+    static final Verb TEARDOWN =
+            new Verb(
+                    "teardown",
+                    "remove a stopped agent's interfaces and rules, and keep its state",
+                    List.of(),
+                    List.of(),
+                    (_, _) -> {
+                        Agent.tearDown();
+                        return Exit.DONE;
+                    });
 
     private AgentCommand() {}
 

@@ -38,6 +38,7 @@ final class Commands {
                     NetworkCommand.VERB,
                     CniCommand.VERB,
                     AgentCommand.VERB,
+                    AgentCommand.TEARDOWN,
                     WireguardCommand.VERB,
                     RelayCommand.VERB,
                     DemoCommand.VERB);

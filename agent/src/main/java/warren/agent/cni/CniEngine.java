@@ -39,8 +39,13 @@ public final class CniEngine {
 
     /// Before the node leaves its cluster, whoever uses the network.
     public void leave() throws IOException {
+        uninstall(files);
+    }
+
+    /// Removes the plugin and its configuration, and keeps the setting.
+    public static void uninstall(NodeFiles files) throws IOException {
         if (files.isCniEnabled()) {
-            CniSetup _ = installation.remove();
+            CniSetup _ = new CniInstallation(Path.of("/")).remove();
         }
     }
 }

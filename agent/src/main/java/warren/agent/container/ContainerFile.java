@@ -30,7 +30,7 @@ public final class ContainerFile {
         this.directory = directory;
     }
 
-    List<Container> load() throws IOException {
+    public List<Container> load() throws IOException {
         byte[] file = directory.read(NAME);
         if (file == null) {
             return List.of();

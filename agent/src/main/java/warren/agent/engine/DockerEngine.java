@@ -36,13 +36,13 @@ public final class DockerEngine implements AutoCloseable {
     /// Of the driver, which Docker knows by its socket, and of the network.
     static final String NAME = "warren";
 
-    private static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
+    static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
 
     /// Private, so that only root can connect, and under `/run/docker`, which the Docker snap's
     /// AppArmor profile allows.
     private static final Path SOCKET_DIRECTORY = Path.of("/run/docker", NAME);
 
-    private static final Path SOCKET = SOCKET_DIRECTORY.resolve("driver.sock");
+    static final Path SOCKET = SOCKET_DIRECTORY.resolve("driver.sock");
 
     private final Host host;
     private final Executor background = Executors.newVirtualThreadPerTaskExecutor();
@@ -240,9 +240,19 @@ public final class DockerEngine implements AutoCloseable {
             watching = new Watching(watch, loop);
             loop.start();
         }
+        if (isHeldBySystemd()) {
+            return;
+        }
         Files.createDirectories(PLUGIN.getParent());
         Files.deleteIfExists(PLUGIN);
         Files.createSymbolicLink(PLUGIN, SOCKET);
+    }
+
+    /// False also if something has removed systemd's socket file, such as an agent run by hand.
+    private static boolean isHeldBySystemd() throws IOException {
+        return ActivatedSocket.inherited() != null
+                && Files.exists(PLUGIN)
+                && !Files.isSymbolicLink(PLUGIN);
     }
 
     private void stop() throws IOException {
@@ -251,7 +261,9 @@ public final class DockerEngine implements AutoCloseable {
         if (serving == null || now == null) {
             return;
         }
-        Files.deleteIfExists(PLUGIN);
+        if (!isHeldBySystemd()) {
+            Files.deleteIfExists(PLUGIN);
+        }
         serving.close();
         server = null;
         now.watch.close();

@@ -62,6 +62,11 @@ final class Footprint {
     void clear() throws IOException {
         files.forget();
         tunnel.remove();
+        clearKernel();
+    }
+
+    /// Removes the routes, the VXLAN device and the firewall rules, and restores the sysctls.
+    void clearKernel() throws IOException {
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
             for (Change change : KernelPlan.changes(Wish.nothing(), left, kernel)) {

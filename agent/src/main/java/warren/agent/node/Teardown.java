@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import warren.agent.cni.CniEngine;
+import warren.agent.config.AgentConfig;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerFile;
+import warren.agent.firewall.ContainerDnsRules;
+import warren.agent.host.Host;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.store.NodeFiles;
+import warren.linux.namespace.NamespaceException;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.Link;
+
+/// Removes what a stopped agent leaves running, without changing the node's state.
+public final class Teardown {
+    private Teardown() {}
+
+    /// The caller holds the agent's lock. Unreadable state does not prevent the host's cleanup.
+    public static void run(Host host, AgentConfig config, NodeFiles files) throws IOException {
+        try (Closeable _ = () -> CniEngine.uninstall(files);
+                Closeable _ = () -> removeDnsRules(files)) {
+            Files.deleteIfExists(config.runDirectory().resolve("relay/members")); // stops the relay
+            deleteLinks(host); // first, so that nothing is forwarded without the firewall rules
+            new Footprint(host, config, files).clearKernel();
+        }
+    }
+
+    /// A userspace tunnel exits when its link is deleted.
+    private static void deleteLinks(Host host) throws IOException {
+        try (Kernel kernel = host.openKernel()) {
+            for (Link link : kernel.snapshot().links()) {
+                if (Snapshot.isOurs(link)) {
+                    kernel.apply(new Change.DeleteLink(link.index()));
+                }
+            }
+        }
+    }
+
+    private static void removeDnsRules(NodeFiles files) throws IOException {
+        for (Container container : new ContainerFile(files.directory()).load()) {
+            try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
+                if (container.namespace() == null || namespace.id().equals(container.namespace())) {
+                    ContainerDnsRules.remove(namespace);
+                }
+            } catch (NamespaceException e) {
+                switch (e.reason()) {
+                    case GONE, NOT_A_NAMESPACE -> {} // the rules went with the namespace
+                    case PERMISSION, EXISTS, FAILED -> throw e;
+                }
+            }
+        }
+    }
+}
