@@ -76,6 +76,10 @@ public final class TunnelStep {
     /// Whom no session leads to, as the last pass found. Keys and not members: a peer is a key.
     private Set<PublicKey> quiet = Set.of();
 
+    /// The peers that a new device has taken over with a keepalive, which starts their handshake
+    /// when the link comes up at the end of the pass. Empty in later passes.
+    private Set<PublicKey> resuming = Set.of();
+
     /// @param observer receives the device's state at every look; the keys are wiped afterwards
     public TunnelStep(
             Tunnel tunnel,
@@ -140,6 +144,7 @@ public final class TunnelStep {
                             + " to use another name");
         }
         Tunnel.Found found = tunnel.ensure();
+        resuming = found == Tunnel.Found.STARTED ? peersWithKeepalive() : Set.of();
         if (!hasLooked) {
             hasLooked = true;
             DeviceState state = tunnel.state();
@@ -160,6 +165,17 @@ public final class TunnelStep {
             kernel.apply(new Change.SetLink(link.index(), NodeNetwork.marked()));
         }
         return link;
+    }
+
+    private Set<PublicKey> peersWithKeepalive() throws IOException {
+        DeviceState state = tunnel.state();
+        Set<PublicKey> found =
+                state.peers().stream()
+                        .filter(peer -> peer.persistentKeepalive() > 0)
+                        .map(PeerState::publicKey)
+                        .collect(Collectors.toSet());
+        state.destroy();
+        return found;
     }
 
     /// Removes tunnels of ours with other names, as after the setting was changed. The device of
@@ -204,11 +220,16 @@ public final class TunnelStep {
                             keys.with(member.record(), quiet.contains(key(member)), nowNanos),
                             facts.allowedIps(member.record()),
                             endpoints,
-                            owners.isOpen(key(member))
-                                    ? ASKING_SECONDS
-                                    : paths.hasNat(key(member)) ? KEEPALIVE_SECONDS : 0));
+                            keepalive(key(member))));
         }
         return wishes;
+    }
+
+    private int keepalive(PublicKey peer) {
+        if (owners.isOpen(peer)) {
+            return ASKING_SECONDS;
+        }
+        return paths.hasNat(peer) || resuming.contains(peer) ? KEEPALIVE_SECONDS : 0;
     }
 
     private static PublicKey key(Member member) {

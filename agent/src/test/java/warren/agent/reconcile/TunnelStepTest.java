@@ -27,7 +27,9 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.FakeTunnel;
 import warren.agent.tunnel.KeyOwners;
+import warren.agent.tunnel.MovingTunnel;
 import warren.agent.tunnel.PeerWish;
+import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -68,9 +70,13 @@ class TunnelStepTest {
     }
 
     private void restart() throws IOException {
+        restart(tunnel);
+    }
+
+    private void restart(Tunnel device) throws IOException {
         step =
                 new TunnelStep(
-                        tunnel,
+                        device,
                         kernel,
                         new PrivateKey(key(1)),
                         51820,
@@ -198,6 +204,23 @@ class TunnelStepTest {
         assertEquals(List.of(), wishes(impostor));
         String problem = step.disputes().getFirst();
         assertTrue(problem.contains("announces the WireGuard key of this node"), problem);
+    }
+
+    @Test
+    void aReplacementKeepsItsKeepalivesUntilItsLinkIsUp() throws IOException {
+        Member peer = member(key(7));
+        kernel.addLink("wg0", "tun", 1420, Kernel.ALIAS);
+        tunnel.ensure();
+        pass(0, peer);
+        tunnel.roam(
+                new PublicKey(key(7)),
+                Endpoint.of(IpAddress.parse("192.0.2.7"), 51820),
+                Instant.now());
+        restart(new MovingTunnel(new FakeTunnel(), tunnel));
+        step.ensure(kernel.snapshot());
+        assertEquals(25, wishes(peer).getFirst().persistentKeepalive());
+        step.ensure(kernel.snapshot());
+        assertEquals(0, wishes(peer).getFirst().persistentKeepalive());
     }
 
     /// The allowed IPs of the one peer there is after a pass.
