@@ -3,6 +3,7 @@ package warren.cli;
 
 import java.io.PrintStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.control.PeerStatus;
 
 /// Prints `warren peers` for people.
@@ -28,6 +29,8 @@ final class PeersText {
                         ">RECEIVED",
                         ">SENT",
                         ">MTU",
+                        "VERSION",
+                        "CAPABILITIES",
                         "BLOCKS");
         for (PeerStatus peer : peers) {
             String endpoint = peer.endpoint();
@@ -41,8 +44,17 @@ final class PeersText {
                     Quantity.bytes(peer.rxBytes()),
                     Quantity.bytes(peer.txBytes()),
                     String.valueOf(peer.mtu()),
+                    version(peer.version()),
+                    peer.capabilities().isEmpty() ? "-" : String.join(",", peer.capabilities()),
                     peer.blocks().isEmpty() ? "-" : String.join(" ", peer.blocks()));
         }
         table.print(out);
+        for (PeerStatus peer : peers) {
+            peer.problems().forEach(problem -> out.println("problem: " + problem));
+        }
+    }
+
+    static String version(@Nullable String version) {
+        return version == null ? "unknown" : version;
     }
 }

@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.PrintStream;
+import java.util.stream.Collectors;
 import warren.control.ContainerStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
@@ -24,6 +25,18 @@ final class StatusText {
             if (peers != null) {
                 out.println(connected(peers));
             }
+            if (!status.peerVersions().isEmpty()) {
+                out.println(
+                        "peer versions: "
+                                + status.peerVersions().stream()
+                                        .map(
+                                                each ->
+                                                        PeersText.version(each.version())
+                                                                + " ("
+                                                                + each.count()
+                                                                + ")")
+                                        .collect(Collectors.joining(", ")));
+            }
             if (!status.unencrypted().isEmpty()) {
                 out.println("unencrypted (VXLAN) to: " + String.join(", ", status.unencrypted()));
             }
@@ -45,6 +58,13 @@ final class StatusText {
         return peers.idle() == 0 ? line : line + ", " + peers.idle() + " idle";
     }
 
+    private static String version(NodeStatus node) {
+        String version = PeersText.version(node.version());
+        return node.capabilities().isEmpty()
+                ? version
+                : version + " (capabilities: " + String.join(", ", node.capabilities()) + ")";
+    }
+
     private static String secret(SecretStatus secret) {
         String epoch = "epoch " + secret.epoch();
         return secret.isDone()
@@ -55,6 +75,7 @@ final class StatusText {
     private static void printNode(Status status, NodeStatus node, PrintStream out) {
         Facts facts = new Facts();
         facts.add("node", node.name() + " (" + node.id() + ")");
+        facts.add("version", version(node));
         facts.add("cluster", status.cluster());
         facts.add("network", status.network());
         facts.add("address", node.address());

@@ -14,6 +14,7 @@ import warren.control.NodeStatus;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.Status;
+import warren.control.VersionCount;
 
 /// Compares the texts for people character by character.
 final class StatusTextTest {
@@ -52,22 +53,27 @@ final class StatusTextTest {
                                 "qqqq=",
                                 "userspace",
                                 List.of("10.100.0.64/26", "10.100.7.3/32"),
-                                List.of()),
+                                List.of(),
+                                "0.1.0",
+                                List.of("name-push", "networks")),
                         List.of(
                                 new ContainerStatus("web", "10.100.0.65"),
                                 new ContainerStatus("database", "10.100.7.3")),
                         List.of("gamma has not answered", "the disk is full"),
                         null,
                         new PeerCount(9, 7, 1),
-                        List.of("beta", "delta"));
+                        List.of("beta", "delta"),
+                        List.of(new VersionCount("0.1.0", 7), new VersionCount(null, 2)));
         assertEquals(
                 """
                 7 of 9 peers connected, 1 idle
+                peer versions: 0.1.0 (7), unknown (2)
                 unencrypted (VXLAN) to: beta, delta
                 problem: gamma has not answered
                 problem: the disk is full
 
                 node        alpha (a1b2c3d4e5f6)
+                version     0.1.0 (capabilities: name-push, networks)
                 cluster     c0ffee
                 network     10.100.0.0/16
                 address     fd00::1
@@ -98,7 +104,10 @@ final class StatusTextTest {
                                 1_572_864,
                                 512,
                                 1420,
-                                List.of("10.100.0.0/26")),
+                                List.of("10.100.0.0/26"),
+                                "0.1.0",
+                                List.of("name-push", "networks"),
+                                List.of("cannot read gossip datagrams sent by beta")),
                         new PeerStatus(
                                 "gamma-in-berlin",
                                 "c1b2c3d4e5f6",
@@ -114,9 +123,10 @@ final class StatusTextTest {
                                 List.of()));
         assertEquals(
                 """
-                NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  BLOCKS
-                beta             b1b2c3d4  alive  direct  192.0.2.2:51820        7 s   1.5 MiB  512 B  1420  10.100.0.0/26
-                gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  -
+                NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        BLOCKS
+                beta             b1b2c3d4  alive  direct  192.0.2.2:51820        7 s   1.5 MiB  512 B  1420  0.1.0    name-push,networks  10.100.0.0/26
+                gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   -
+                problem: cannot read gossip datagrams sent by beta
                 """,
                 printed(out -> PeersText.print(peers, out)));
         assertEquals(

@@ -2,6 +2,7 @@
 package warren.control;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// This node, as `warren status` shows it.
 ///
@@ -12,6 +13,8 @@ import java.util.List;
 /// @param tunnel `kernel` or `userspace`
 /// @param blocks the prefixes of the overlay network it owns
 /// @param endpoints the addresses at which others try to reach it
+/// @param version its release; null if unknown, as before 0.1.0
+/// @param capabilities the optional protocol features it advertises
 public record NodeStatus(
         String name,
         String id,
@@ -19,9 +22,23 @@ public record NodeStatus(
         String publicKey,
         String tunnel,
         List<String> blocks,
-        List<String> endpoints)
+        List<String> endpoints,
+        @Nullable String version,
+        List<String> capabilities)
         implements Message {
+    public NodeStatus(
+            String name,
+            String id,
+            String address,
+            String publicKey,
+            String tunnel,
+            List<String> blocks,
+            List<String> endpoints) {
+        this(name, id, address, publicKey, tunnel, blocks, endpoints, null, List.of());
+    }
+
     public NodeStatus {
+        capabilities = List.copyOf(capabilities);
         blocks = List.copyOf(blocks);
         endpoints = List.copyOf(endpoints);
     }

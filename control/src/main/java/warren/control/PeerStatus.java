@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param txBytes bytes sent to it, likewise
 /// @param mtu the largest packet that the tunnel carries to it
 /// @param blocks the prefixes of the overlay network it owns
+/// @param version its release; null if unknown, as before 0.1.0
+/// @param capabilities the optional protocol features it advertises
+/// @param problems what it sent recently that this node cannot read, one sentence each
 public record PeerStatus(
         String name,
         String id,
@@ -30,9 +33,45 @@ public record PeerStatus(
         long rxBytes,
         long txBytes,
         int mtu,
-        List<String> blocks)
+        List<String> blocks,
+        @Nullable String version,
+        List<String> capabilities,
+        List<String> problems)
         implements Message {
+    public PeerStatus(
+            String name,
+            String id,
+            String address,
+            String publicKey,
+            String state,
+            String path,
+            @Nullable String endpoint,
+            @Nullable Long lastHandshakeSeconds,
+            long rxBytes,
+            long txBytes,
+            int mtu,
+            List<String> blocks) {
+        this(
+                name,
+                id,
+                address,
+                publicKey,
+                state,
+                path,
+                endpoint,
+                lastHandshakeSeconds,
+                rxBytes,
+                txBytes,
+                mtu,
+                blocks,
+                null,
+                List.of(),
+                List.of());
+    }
+
     public PeerStatus {
+        capabilities = List.copyOf(capabilities);
+        problems = List.copyOf(problems);
         blocks = List.copyOf(blocks);
     }
 }

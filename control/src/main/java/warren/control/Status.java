@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param secret the state of the cluster secret; null while uninitialised
 /// @param peers how many of the others it reaches; null while uninitialised
 /// @param unencrypted names of the nodes to which it sends containers' packets unencrypted
+/// @param peerVersions how many peers run each release, the most common first
 public record Status(
         State state,
         @Nullable String cluster,
@@ -24,7 +25,8 @@ public record Status(
         List<String> problems,
         @Nullable SecretStatus secret,
         @Nullable PeerCount peers,
-        List<String> unencrypted)
+        List<String> unencrypted,
+        List<VersionCount> peerVersions)
         implements Message {
 
     /// Whether the node belongs to a cluster. The words are part of the API.
@@ -45,7 +47,31 @@ public record Status(
         this(state, cluster, network, node, containers, problems, null, null, List.of());
     }
 
+    public Status(
+            State state,
+            @Nullable String cluster,
+            @Nullable String network,
+            @Nullable NodeStatus node,
+            List<ContainerStatus> containers,
+            List<String> problems,
+            @Nullable SecretStatus secret,
+            @Nullable PeerCount peers,
+            List<String> unencrypted) {
+        this(
+                state,
+                cluster,
+                network,
+                node,
+                containers,
+                problems,
+                secret,
+                peers,
+                unencrypted,
+                List.of());
+    }
+
     public Status {
+        peerVersions = List.copyOf(peerVersions);
         containers = List.copyOf(containers);
         problems = List.copyOf(problems);
         unencrypted = List.copyOf(unencrypted);

@@ -59,14 +59,16 @@ class JsonTest {
                         + "\"node\":{\"name\":\"alpha\",\"id\":\"00112233445566778899\","
                         + "\"address\":\"fd00::1\",\"publicKey\":\"a2V5\","
                         + "\"tunnel\":\"userspace\",\"blocks\":[\"10.100.4.0/26\"],"
-                        + "\"endpoints\":[\"192.0.2.1:51820\"]},"
+                        + "\"endpoints\":[\"192.0.2.1:51820\"],"
+                        + "\"version\":null,\"capabilities\":[]},"
                         + "\"containers\":[{\"name\":\"c1\",\"address\":\"10.100.0.2\"}],"
                         + "\"problems\":[\"a problem\"],"
                         + "\"secret\":{\"epoch\":2,\"alive\":3,\"ready\":2,"
                         + "\"waiting\":[{\"name\":\"b\",\"id\":\"00\",\"alive\":true}],"
                         + "\"evicted\":[{\"name\":\"x\",\"id\":\"01\"}]},"
                         + "\"peers\":{\"total\":9,\"connected\":7,\"idle\":1},"
-                        + "\"unencrypted\":[\"b\"]}",
+                        + "\"unencrypted\":[\"b\"],"
+                        + "\"peerVersions\":[]}",
                 status.jsonText());
     }
 
@@ -77,7 +79,8 @@ class JsonTest {
                         + "\"publicKey\":\"a2V5Mg==\",\"state\":\"alive\",\"path\":\"direct\","
                         + "\"endpoint\":\"192.0.2.2:51820\",\"lastHandshakeSeconds\":7,"
                         + "\"rxBytes\":148,\"txBytes\":240,\"mtu\":1420,"
-                        + "\"blocks\":[\"10.100.5.0/26\",\"10.100.0.3/32\"]}]",
+                        + "\"blocks\":[\"10.100.5.0/26\",\"10.100.0.3/32\"],"
+                        + "\"version\":null,\"capabilities\":[],\"problems\":[]}]",
                 Message.jsonText(List.of(PEER)));
     }
 

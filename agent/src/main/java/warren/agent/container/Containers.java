@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.store.StateDirectory;
@@ -113,6 +114,11 @@ public final class Containers {
 
     public List<Claim> claims() {
         return plan.claims();
+    }
+
+    /// See [AddressPlan#limitClaims].
+    public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
+        plan.limitClaims(recordExcess);
     }
 
     public IpAddress ipv6(Container container) {

@@ -21,6 +21,7 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipEvent;
+import warren.cluster.gossip.Unreadable;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
@@ -194,6 +195,20 @@ public final class GossipLoop {
     /// Nodes whose identity two machines use. May include this node.
     public Set<NodeId> clones() throws IOException {
         return loop.call(() -> clones.present(host.nanoTime()), PATIENCE);
+    }
+
+    public List<Unreadable> unreadable() throws IOException {
+        return loop.call(() -> gossip.unreadable(host.nanoTime()), PATIENCE);
+    }
+
+    /// The content of this node's record, including its [#omissions].
+    public NodeContent wanted() {
+        return ledger.wanted();
+    }
+
+    /// What this node's record has no room for.
+    public List<String> omissions() {
+        return ledger.omissions();
     }
 
     /// The valid secrets and the evicted nodes.

@@ -2,6 +2,7 @@
 package warren.agent.member;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import warren.agent.store.NodeFiles;
@@ -9,6 +10,7 @@ import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
 
 /// This node's own record, and on disk what gossip knows. The record is saved before others hear of
 /// it, so that no sequence number is used twice. Confined to the gossip loop.
@@ -21,6 +23,11 @@ final class Ledger {
     private final NodeFiles files;
     private final Gossip gossip;
     private NodeRecord own;
+
+    /// The content of `own` before it was trimmed to fit.
+    private volatile NodeContent wanted;
+
+    private volatile List<String> omissions;
     private boolean recordsUnsaved;
     private boolean secretsUnsaved;
     private long saveAtNanos;
@@ -30,10 +37,22 @@ final class Ledger {
         this.files = files;
         this.gossip = gossip;
         this.own = node.own();
+        this.wanted = own.content();
+        this.omissions = RecordBudget.omissions(wanted, own);
     }
 
     NodeRecord own() {
         return own;
+    }
+
+    /// May be called from any thread.
+    NodeContent wanted() {
+        return wanted;
+    }
+
+    /// What the record has no room for. May be called from any thread.
+    List<String> omissions() {
+        return omissions;
     }
 
     /// Signs and saves a newer record if `change` changes the content, or if others know one with
@@ -41,17 +60,20 @@ final class Ledger {
     ///
     /// @return whether there is a newer record
     boolean renew(UnaryOperator<NodeContent> change, long known) throws IOException {
-        NodeContent content = change.apply(own.content());
-        if (content.equals(own.content()) && known < own.sequence()) {
-            return false;
+        NodeContent changed = change.apply(wanted.withSequence(own.sequence()));
+        NodeContent content = RecordBudget.trim(changed);
+        boolean newer = !content.equals(own.content()) || known >= own.sequence();
+        if (newer) {
+            long sequence = Math.max(own.sequence(), known) + 1;
+            NodeRecord next =
+                    NodeRecord.sign(
+                            content.withSequence(sequence), node.identity(), node.cluster().id());
+            saveRecords(next);
+            own = next;
         }
-        long sequence = Math.max(own.sequence(), known) + 1;
-        NodeRecord next =
-                NodeRecord.sign(
-                        content.withSequence(sequence), node.identity(), node.cluster().id());
-        saveRecords(next);
-        own = next;
-        return true;
+        wanted = changed;
+        omissions = RecordBudget.omissions(changed, own);
+        return newer;
     }
 
     void recordsChanged(long nowNanos) {

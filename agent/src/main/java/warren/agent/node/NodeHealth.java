@@ -28,6 +28,7 @@ final class NodeHealth {
     Status status(List<String> first) {
         List<String> problems = new ArrayList<>(first);
         problems.addAll(parts.reconciler.problems()); // they may explain why peers do not answer
+        problems.addAll(parts.report.formatProblems());
         Set<NodeRecord> apart = apart();
         Connections connections = parts.report.connections().without(apart);
         PeerCount count = connections.count();

@@ -32,12 +32,14 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.RecordBudget;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.route.Route;
+import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
@@ -276,20 +278,31 @@ final class NodeMaker {
                         new HostNetwork(snapshot),
                         List.of(NodeAddress.nodes(cluster), NodeAddress.containers(cluster)),
                         config.tunnelPort());
+        NodeContent content;
         try {
-            return new NodeContent(
-                    1,
-                    Instance.draw(host.instant().getEpochSecond(), host.random()),
-                    settings.name(),
-                    keys.publicKey,
-                    endpoints,
-                    config.joinPort(),
-                    List.of(),
-                    List.of(secret.tag()));
+            content =
+                    new NodeContent(
+                            1,
+                            Instance.draw(host.instant().getEpochSecond(), host.random()),
+                            settings.name(),
+                            keys.publicKey,
+                            endpoints,
+                            config.joinPort(),
+                            List.of(),
+                            List.of(secret.tag()));
         } catch (IllegalArgumentException e) {
             throw new RefusedException(
                     new Problem(String.valueOf(e.getMessage()), "choose it with --name"));
         }
+        List<IpPrefix> trusted = config.trusted().stream().limit(NodeContent.MAX_TRUSTED).toList();
+        int excess = RecordBudget.excess(content.withTrusted(trusted));
+        if (excess > 0) {
+            throw new RefusedException(
+                    new Problem(
+                            RecordBudget.overflow("this name and these endpoints", excess),
+                            "use fewer or shorter --endpoint names, or a shorter --name"));
+        }
+        return content;
     }
 
     static PrivateKey drawTunnelKey(RandomGenerator random) {

@@ -37,12 +37,14 @@ import warren.agent.probe.Prober;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.address.AddressPlan;
+import warren.cluster.node.Claim;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
 import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
@@ -146,6 +148,7 @@ public final class Reconciler {
     }
 
     public void start() {
+        containers.limitClaims(claims -> recordExcess(claims, vxlan.trusted()));
         loop.start();
     }
 
@@ -222,10 +225,19 @@ public final class Reconciler {
         loop.call(
                 () -> {
                     Snapshot now = kernel.snapshot();
-                    List<IpPrefix> _ = parts.trusted().change(change, new HostNetwork(now));
+                    List<IpPrefix> _ =
+                            parts.trusted()
+                                    .change(
+                                            change,
+                                            new HostNetwork(now),
+                                            subnets -> recordExcess(containers.claims(), subnets));
                     return secure(now, host.nanoTime());
                 },
                 PATIENCE);
+    }
+
+    private int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {
+        return RecordBudget.excess(gossip.wanted().withClaims(claims).withTrusted(trusted));
     }
 
     /// Asks something of what the loop owns.

@@ -4,6 +4,7 @@ package warren.agent.reconcile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TrustedSubnet;
@@ -11,6 +12,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
 import warren.cluster.node.NodeContent;
+import warren.cluster.node.RecordBudget;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.TrustRequest;
@@ -37,7 +39,11 @@ public final class TrustedSubnets {
     }
 
     /// Does what `warren trust` asks for; done already, it does nothing.
-    List<IpPrefix> change(TrustRequest request, HostNetwork host) throws IOException {
+    ///
+    /// @param recordExcess the [RecordBudget#excess] of the node record with the given subnets
+    List<IpPrefix> change(
+            TrustRequest request, HostNetwork host, ToIntFunction<List<IpPrefix>> recordExcess)
+            throws IOException {
         IpPrefix subnet = parse(request.subnet());
         if (!request.remove() && host.ownAddresses().stream().noneMatch(subnet::contains)) {
             throw refused(
@@ -57,6 +63,13 @@ public final class TrustedSubnets {
                 throw refused(
                         "a node trusts at most " + NodeContent.MAX_TRUSTED + " subnets",
                         "remove one with `warren trust SUBNET --remove`");
+            }
+            int excess =
+                    recordExcess.applyAsInt(
+                            Stream.concat(configured.stream(), told.stream()).distinct().toList());
+            if (excess > 0 && !settings.trusted().contains(subnet)) {
+                throw refused(
+                        RecordBudget.overflow("trusting " + subnet, excess), RecordBudget.REMEDY);
             }
         }
         NodeSettings changed = settings.withTrusted(told);

@@ -22,12 +22,14 @@ import warren.agent.member.Standing;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.store.SavedNode;
+import warren.cluster.gossip.Unreadable;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
 import warren.control.ContainerStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
@@ -86,12 +88,38 @@ public final class StatusReport {
                         content.wireguardKey().toBase64(),
                         host.tunnel().kind(),
                         texts(ownership.blocks(own)),
-                        content.endpoints().stream().map(Object::toString).toList()),
+                        content.endpoints().stream().map(Object::toString).toList(),
+                        NodeRecord.currentVersion(),
+                        VersionReport.capabilities(own)),
                 containers(),
                 problems,
                 secret(),
                 peers,
-                unencrypted());
+                unencrypted(),
+                VersionReport.count(ownership.others()));
+    }
+
+    /// Input that this node cannot read, and content that its own record has no room for.
+    public List<String> formatProblems() {
+        List<String> problems =
+                new ArrayList<>(VersionReport.problems(unreadable(), gossip.view()));
+        List<String> omitted = gossip.omissions();
+        if (!omitted.isEmpty()) {
+            problems.add(
+                    "this node's record is full, so peers do not learn its "
+                            + String.join(", ", omitted)
+                            + "; "
+                            + RecordBudget.REMEDY);
+        }
+        return problems;
+    }
+
+    private List<Unreadable> unreadable() {
+        try {
+            return gossip.unreadable();
+        } catch (IOException _) { // `status` reports a stalled gossip loop separately
+            return List.of();
+        }
     }
 
     /// @param shut keys of peers on trusted subnets that VXLAN does not reach
@@ -167,11 +195,19 @@ public final class StatusReport {
     public List<PeerStatus> peers() {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());
         Instant now = host.instant();
+        List<Unreadable> unreadable = unreadable();
         DeviceState device = device();
         try {
             return gossip.view().members().stream()
                     .filter(member -> isShown(member, host.nanoTime()))
-                    .map(member -> peer(member, TunnelStep.find(device, member), ownership, now))
+                    .map(
+                            member ->
+                                    peer(
+                                            member,
+                                            TunnelStep.find(device, member),
+                                            ownership,
+                                            unreadable,
+                                            now))
                     .toList();
         } finally {
             device.destroy();
@@ -195,7 +231,11 @@ public final class StatusReport {
     }
 
     private PeerStatus peer(
-            Member member, @Nullable PeerState state, Ownership ownership, Instant now) {
+            Member member,
+            @Nullable PeerState state,
+            Ownership ownership,
+            List<Unreadable> unreadable,
+            Instant now) {
         NodeRecord record = member.record();
         Long age = state == null ? null : age(state.lastHandshake(), now);
         boolean direct = state != null && PeerState.isFresh(state.lastHandshake(), now);
@@ -213,7 +253,13 @@ public final class StatusReport {
                 state == null ? 0 : state.rxBytes(),
                 state == null ? 0 : state.txBytes(),
                 reconciler.ways().mtu(record.id()),
-                texts(ownership.blocks(record)));
+                texts(ownership.blocks(record)),
+                record.version(),
+                VersionReport.capabilities(record),
+                unreadable.stream()
+                        .filter(input -> input.sender().equals(record.id()))
+                        .map(input -> VersionReport.describe(input, gossip.view()))
+                        .toList());
     }
 
     private String path(NodeId peer) {

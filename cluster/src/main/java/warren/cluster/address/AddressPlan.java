@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
@@ -21,6 +22,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.RecordBudget;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.store.StateFiles;
@@ -90,6 +92,7 @@ public final class AddressPlan {
     /// When each empty block became empty.
     private final Map<IpPrefix, Long> emptySince = new HashMap<>();
 
+    private ToIntFunction<List<Claim>> excess = _ -> 0;
     private long lamport;
 
     /// The last address given. The search for the next starts behind it, so that a released address
@@ -100,6 +103,13 @@ public final class AddressPlan {
         this.network = network;
         this.self = self;
         this.random = random;
+    }
+
+    /// Refuses new claims that would overflow the node record.
+    ///
+    /// @param recordExcess the [RecordBudget#excess] of the record with the given claims
+    public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
+        excess = recordExcess;
     }
 
     /// Restores what [#toBytes()] saved; the node relies on these claims at once.
@@ -354,8 +364,9 @@ public final class AddressPlan {
         }
         Own covering = covering(wanted);
         if (covering == null) {
-            if (claims.size() >= NodeContent.MAX_CLAIMS) {
-                return tooMany();
+            Allocation.Refused full = recordFull(IpPrefix.of(wanted), others);
+            if (full != null) {
+                return full;
             }
             covering = claim(IpPrefix.of(wanted), others, nowNanos);
         }
@@ -426,7 +437,7 @@ public final class AddressPlan {
 
     /// A block for this node to claim; null if there is none, or no room for it in the record.
     private @Nullable IpPrefix unclaimed(ContainerNetwork within, OthersClaims others) {
-        if (claims.size() >= NodeContent.MAX_CLAIMS) {
+        if (recordFull(within.prefix(), others) != null) {
             return null;
         }
         List<IpPrefix> taken = new ArrayList<>(claims.keySet());
@@ -435,9 +446,8 @@ public final class AddressPlan {
     }
 
     private Allocation.Refused exhaustion(ContainerNetwork within, OthersClaims others) {
-        return claims.size() >= NodeContent.MAX_CLAIMS
-                ? tooMany()
-                : Exhaustion.of(within, blocks(within), others.members());
+        Allocation.Refused full = recordFull(within.prefix(), others);
+        return full != null ? full : Exhaustion.of(within, blocks(within), others.members());
     }
 
     private Own claim(IpPrefix prefix, OthersClaims others, long nowNanos) {
@@ -453,6 +463,23 @@ public final class AddressPlan {
     private long nextLamport() {
         lamport = Math.min(lamport + 1, Claim.MAX_LAMPORT);
         return lamport;
+    }
+
+    /// Why the record has no room for a claim like `prefix`; null if it has. The first claim is
+    /// never
+    /// refused, because the node itself needs an address.
+    private Allocation.@Nullable Refused recordFull(IpPrefix prefix, OthersClaims others) {
+        if (claims.size() >= NodeContent.MAX_CLAIMS) {
+            return tooMany();
+        }
+        long next = Math.min(Math.max(lamport, others.highestLamport()) + 1, Claim.MAX_LAMPORT);
+        List<Claim> grown = new ArrayList<>(claims());
+        grown.add(new Claim(prefix, next, prefix.isSingle()));
+        int bytes = claims.isEmpty() ? 0 : excess.applyAsInt(grown);
+        return bytes == 0
+                ? null
+                : new Allocation.Refused(
+                        RecordBudget.overflow("another address", bytes), RecordBudget.REMEDY);
     }
 
     private static Allocation.Refused tooMany() {

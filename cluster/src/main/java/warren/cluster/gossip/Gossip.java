@@ -314,6 +314,12 @@ public final class Gossip {
         return known;
     }
 
+    /// What members sent in the last minute that this release cannot parse. Excludes datagrams that
+    /// fail authentication or use another secret.
+    public List<Unreadable> unreadable(long nowNanos) {
+        return parts.unreadable.recent(nowNanos);
+    }
+
     public long dropped(GossipDrop reason) {
         return parts.receiver.dropped(reason);
     }

@@ -42,6 +42,7 @@ final class GossipParts {
     final Introductions introductions;
     final Secrets secrets;
     final GossipReceiver receiver;
+    final UnreadableLog unreadable = new UnreadableLog();
 
     /// @param held the secrets held, newest first
     GossipParts(

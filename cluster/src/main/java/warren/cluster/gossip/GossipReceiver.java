@@ -23,6 +23,7 @@ final class GossipReceiver {
     private final Recovery recovery;
     private final AntiEntropy antiEntropy;
     private final NameExchange names;
+    private final UnreadableLog unreadable;
     private final NetworkExchange networks;
     private final UpdateIntake updates;
     private final Map<GossipDrop, Long> drops = new EnumMap<>(GossipDrop.class);
@@ -35,6 +36,7 @@ final class GossipReceiver {
         this.recovery = parts.recovery;
         this.antiEntropy = parts.antiEntropy;
         this.names = parts.names;
+        this.unreadable = parts.unreadable;
         this.networks = parts.networks;
         this.updates = updates;
     }
@@ -73,6 +75,8 @@ final class GossipReceiver {
         WireReader in = new WireReader(payload, 0, payload.length - GossipLayout.MAC_LENGTH);
         Header header = Header.read(in);
         if (header.version() != GossipLayout.VERSION) {
+            // The MAC of another version cannot be checked; the tunnel authenticates the source.
+            unreadable.add(entry.id, Unreadable.Kind.DATAGRAM, entry.id, nowNanos);
             return GossipDrop.UNKNOWN_VERSION;
         }
         GossipDrop drop = context.seal().check(entry, header, payload);
@@ -172,6 +176,7 @@ final class GossipReceiver {
             case GossipDatagram.NetworkEntries(List<NetworkEntry> entries) ->
                     networks.onEntries(from, entries, nowNanos);
             case GossipDatagram.Malformed malformed -> {
+                unreadable.add(from.id, Unreadable.Kind.DATAGRAM, from.id, nowNanos);
                 return switch (malformed) {
                     case UNKNOWN_TYPE -> GossipDrop.UNKNOWN_TYPE;
                     case BAD_BODY -> GossipDrop.BAD_BODY;

@@ -18,6 +18,7 @@ final class UpdateIntake {
     private final AntiEntropy antiEntropy;
     private final RollCalls rollCalls;
     private final NameExchange names;
+    private final UnreadableLog unreadable;
 
     UpdateIntake(GossipParts parts, RecordJudge judge) {
         this.judge = judge;
@@ -26,6 +27,7 @@ final class UpdateIntake {
         this.antiEntropy = parts.antiEntropy;
         this.rollCalls = parts.rollCalls;
         this.names = parts.names;
+        this.unreadable = parts.unreadable;
     }
 
     void apply(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
@@ -62,14 +64,16 @@ final class UpdateIntake {
                     new GossipUpdate.State(
                             node.about(), node.state(), sequence, node.incarnation(), from.id),
                     nowNanos);
-        } else if (from.link().spendTrust(nowNanos)
-                && judge.parse(node.record()) instanceof NodeRecord record
-                && record.id().equals(node.about())) {
-            table.learn(
-                    new KnownNode(record, node.state(), node.incarnation()),
-                    from.id,
-                    true,
-                    nowNanos);
+        } else if (from.link().spendTrust(nowNanos)) {
+            if (!(judge.parse(node.record()) instanceof NodeRecord record)) {
+                unreadable.add(from.id, Unreadable.Kind.RECORD, node.about(), nowNanos);
+            } else if (record.id().equals(node.about())) {
+                table.learn(
+                        new KnownNode(record, node.state(), node.incarnation()),
+                        from.id,
+                        true,
+                        nowNanos);
+            }
         }
     }
 }

@@ -220,7 +220,10 @@ public final class JoinInitiator implements AutoCloseable {
             case JoinMessage.Denied(JoinMessage.Denial denial, long sequence)
                     when state == State.PRESENT ->
                     fail(denial.failure(), sequence, steps);
+            case JoinMessage.UnknownDenial(int code) when state == State.PRESENT ->
+                    onUnknownDenial(code, steps);
             case JoinMessage.Welcome _,
+                    JoinMessage.UnknownDenial _,
                     JoinMessage.Nodes _,
                     JoinMessage.Evictions _,
                     JoinMessage.End _,
@@ -229,6 +232,17 @@ public final class JoinInitiator implements AutoCloseable {
                     JoinMessage.Malformed _ ->
                     fail(JoinFailure.MALFORMED, steps);
         }
+    }
+
+    private void onUnknownDenial(int code, List<JoinStep> steps) {
+        close();
+        String message =
+                "the node at "
+                        + host
+                        + " refused this node for a reason unknown to this release (code "
+                        + code
+                        + "); see that node's log, or upgrade Warren here and try again";
+        steps.add(new JoinStep.Failed(JoinFailure.WRONG_VERSION, message, 0));
     }
 
     private void joined(JoinMessage.Welcome it, List<JoinStep> steps) {

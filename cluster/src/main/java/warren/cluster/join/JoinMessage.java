@@ -50,6 +50,9 @@ public sealed interface JoinMessage {
     /// @param argument the sequence number to exceed, for [Denial#SEQUENCE]; else 0
     record Denied(Denial denial, long argument) implements JoinMessage {}
 
+    /// A denial with a code from a later release.
+    record UnknownDenial(int code) implements JoinMessage {}
+
     /// Not a valid message of this version.
     record Malformed() implements JoinMessage {}
 
@@ -218,9 +221,13 @@ public sealed interface JoinMessage {
     }
 
     private static JoinMessage parseDenied(WireReader in) {
-        Denial denial = Denial.of(in.u8());
+        int code = in.u8();
+        Denial denial = Denial.of(code);
         long argument = in.u64();
-        return denial == null || in.failed() ? new Malformed() : new Denied(denial, argument);
+        if (in.failed()) {
+            return new Malformed();
+        }
+        return denial == null ? new UnknownDenial(code) : new Denied(denial, argument);
     }
 
     /// The tagged fields of a message; skips those of later versions.

@@ -3,6 +3,7 @@ package warren.cluster.node;
 
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 
 /// An optional protocol feature that a node advertises in its record. Bit numbers are part of the
@@ -17,6 +18,11 @@ public enum Capability {
 
     Capability(int bit) {
         this.bit = bit;
+    }
+
+    /// The name in the API and in command output.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// Bit `n` is bit `n % 8` of byte `n / 8`.

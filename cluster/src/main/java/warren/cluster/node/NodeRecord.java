@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import warren.net.PublicKey;
 
 /// A node's signed content, together with the exact bytes that were signed. So a relay passes on
@@ -25,6 +26,7 @@ public final class NodeRecord implements ParsedRecord {
     private final PublicKey agreementKey;
     private final NodeContent content;
     private final Set<Capability> capabilities;
+    private final @Nullable String version;
     private final int tag;
 
     NodeRecord(
@@ -32,12 +34,14 @@ public final class NodeRecord implements ParsedRecord {
             IdentityKey identity,
             PublicKey agreementKey,
             NodeContent content,
-            Set<Capability> capabilities) {
+            Set<Capability> capabilities,
+            @Nullable String version) {
         this.bytes = bytes;
         this.identity = identity;
         this.agreementKey = agreementKey;
         this.content = content;
         this.capabilities = Set.copyOf(capabilities);
+        this.version = version;
         this.tag = new WireReader(LabelledHash.of(4, "warren record tag", bytes)).u32();
     }
 
@@ -48,20 +52,36 @@ public final class NodeRecord implements ParsedRecord {
         return sign(content, EnumSet.allOf(Capability.class), identity, cluster);
     }
 
-    /// Signs `content` with these capabilities. They are omitted if only they do not fit, so that a
-    /// node with a full record still starts after an upgrade.
+    /// Signs `content` with these capabilities. A full record omits the release version, and then
+    /// the
+    /// capabilities, so that its node still starts after an upgrade.
     public static NodeRecord sign(
             NodeContent content,
             Set<Capability> capabilities,
             Identity identity,
             ClusterId cluster) {
+        return sign(content, capabilities, ReleaseVersion.CURRENT, identity, cluster);
+    }
+
+    private static NodeRecord sign(
+            NodeContent content,
+            Set<Capability> capabilities,
+            @Nullable String version,
+            Identity identity,
+            ClusterId cluster) {
         byte[] body =
-                NodeRecordCodec.withCapabilities(
-                        NodeRecordCodec.encode(content, identity.key(), identity.agreementKey()),
-                        capabilities);
+                new WireWriter()
+                        .put(
+                                NodeRecordCodec.encode(
+                                        content, identity.key(), identity.agreementKey()))
+                        .put(NodeRecordCodec.releaseFields(capabilities, version))
+                        .toBytes();
         if (body.length + IdentityKey.SIGNATURE_LENGTH > MAX_LENGTH) {
+            if (version != null) {
+                return sign(content, capabilities, null, identity, cluster);
+            }
             if (!capabilities.isEmpty()) {
-                return sign(content, Set.of(), identity, cluster);
+                return sign(content, Set.of(), null, identity, cluster);
             }
             throw new IllegalArgumentException(
                     "the node record would be too long: too many claims, or host"
@@ -71,7 +91,7 @@ public final class NodeRecord implements ParsedRecord {
         byte[] bytes = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, bytes, body.length, signature.length);
         return new NodeRecord(
-                bytes, identity.key(), identity.agreementKey(), content, capabilities);
+                bytes, identity.key(), identity.agreementKey(), content, capabilities, version);
     }
 
     /// Reads a record without checking its signature. The bytes are copied.
@@ -106,6 +126,16 @@ public final class NodeRecord implements ParsedRecord {
 
     public boolean supports(Capability capability) {
         return capabilities.contains(capability);
+    }
+
+    /// The node's release. Null before 0.1.0, or if the record had no room for it.
+    public @Nullable String version() {
+        return version;
+    }
+
+    /// The release of this process.
+    public static String currentVersion() {
+        return ReleaseVersion.CURRENT;
     }
 
     public String name() {

@@ -51,6 +51,7 @@ public final class NodeRecordCodec {
     private static final int TRUSTED = 21;
     private static final int RELAYS = 22;
     private static final int CAPABILITIES = 23;
+    private static final int RELEASE = 24;
 
     static final int AGREEMENT_KEY_LENGTH = 32;
     private static final int HEADER_LENGTH = 1 + IdentityKey.LENGTH + AGREEMENT_KEY_LENGTH + 8;
@@ -62,7 +63,16 @@ public final class NodeRecordCodec {
     public static byte[] encode(NodeContent content, IdentityKey identity, PublicKey agreementKey) {
         WireWriter out = new WireWriter();
         out.u8(VERSION).put(identity.toBytes()).put(agreementKey.toBytes());
-        out.u64(content.sequence());
+        return out.u64(content.sequence()).put(fields(content)).toBytes();
+    }
+
+    /// The length of the signed record without [#releaseFields].
+    static int length(NodeContent content) {
+        return MIN_LENGTH + fields(content).length;
+    }
+
+    private static byte[] fields(NodeContent content) {
+        WireWriter out = new WireWriter();
         out.field(INSTANCE, new WireWriter().u64(content.instance()).toBytes());
         out.field(NAME, content.name().getBytes(US_ASCII));
         out.field(WIREGUARD_KEY, content.wireguardKey().toBytes());
@@ -94,14 +104,16 @@ public final class NodeRecordCodec {
         return out.toBytes();
     }
 
-    /// Appends the capabilities to the result of [#encode].
-    static byte[] withCapabilities(byte[] body, Set<Capability> capabilities) {
-        return capabilities.isEmpty()
-                ? body
-                : new WireWriter()
-                        .put(body)
-                        .field(CAPABILITIES, Capability.encode(capabilities))
-                        .toBytes();
+    /// The fields that follow the result of [#encode].
+    static byte[] releaseFields(Set<Capability> capabilities, @Nullable String version) {
+        WireWriter out = new WireWriter();
+        if (!capabilities.isEmpty()) {
+            out.field(CAPABILITIES, Capability.encode(capabilities));
+        }
+        if (version != null) {
+            out.field(RELEASE, version.getBytes(US_ASCII));
+        }
+        return out.toBytes();
     }
 
     static ParsedRecord parse(byte[] bytes) {
@@ -133,7 +145,12 @@ public final class NodeRecordCodec {
         return content == null
                 ? fields.complete() ? Malformed.BAD_FIELD : Malformed.MISSING_FIELD
                 : new NodeRecord(
-                        bytes.clone(), identity, agreementKey, content, fields.capabilities);
+                        bytes.clone(),
+                        identity,
+                        agreementKey,
+                        content,
+                        fields.capabilities,
+                        fields.version);
     }
 
     private static byte[] claims(List<Claim> claims, boolean asked) {
@@ -164,6 +181,7 @@ public final class NodeRecordCodec {
         private final List<NodeId> relays = new ArrayList<>();
         private boolean leaving;
         private Set<Capability> capabilities = Set.of();
+        private @Nullable String version;
 
         void read(int tag, WireReader in) {
             switch (tag) {
@@ -183,6 +201,7 @@ public final class NodeRecordCodec {
                     }
                 }
                 case CAPABILITIES -> capabilities = Capability.decode(in.take(in.remaining()));
+                case RELEASE -> version = ReleaseVersion.decode(in.take(in.remaining()));
                 default -> {
                     return; // a field of a later version
                 }

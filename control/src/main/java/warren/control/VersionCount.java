@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control;
+
+import org.jspecify.annotations.Nullable;
+
+/// How many peers run one release.
+///
+/// @param version null if unknown, as before 0.1.0
+public record VersionCount(@Nullable String version, int count) implements Message {}
