@@ -58,6 +58,22 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- After a version change, the old jars would be duplicate modules. -->
+          <execution>
+            <id>remove-outdated-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="sh" dir="${project.build.directory}" failonerror="true">
+                  <arg value="-ec"/>
+                  <arg value="cmp -s ../../pom.xml jars.pom || { rm -rf jars; cp ../../pom.xml jars.pom; }"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>dist</id>
             <phase>package</phase>
