@@ -16,7 +16,7 @@ final class Commands {
     /// Warren.
     private static final String DEBUG = "WARREN_DEBUG";
 
-    private static final List<Verb> VERBS =
+    static final List<Verb> VERBS =
             List.of(
                     InitCommand.VERB,
                     JoinCommand.VERB,
