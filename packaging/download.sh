@@ -22,6 +22,8 @@ jdk_cache() {
     fi
 }
 
+downloaded_jdk() { echo "$(jdk_cache)/jdk-${jdk_version/+/_}"; }
+
 # download URL FILE
 download() {
     has curl || has wget || install_packages curl ca-certificates
@@ -40,7 +42,7 @@ download_jdk() (
     [[ $expected ]] || die "no JDK download is pinned for $architecture"
     url=$jdk_mirror/jdk-${jdk_version/+/%2B}/OpenJDK25U-jdk_${architecture}_linux_hotspot_${jdk_version/+/_}.tar.gz
     cache=$(jdk_cache)
-    destination=$cache/jdk-${jdk_version/+/_}
+    destination=$(downloaded_jdk)
     partial=$cache/partial-jdk
 
     need_commands flock tar gzip

@@ -105,6 +105,26 @@ test_matrix() {
     done
     only_with_all step "Docker 20.10" docker_tests 20.10
     only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"
+    package_tests
+}
+
+# A distribution's JDK would tie the packages to this machine's glibc.
+portable_packages() {
+    if ! grep -q '^IMPLEMENTOR="Eclipse Adoptium"' "$JAVA_HOME/release"; then
+        download_jdk || return
+        WARREN_JAVA_HOME=$(downloaded_jdk)
+        export WARREN_JAVA_HOME
+    fi
+    package_command deb rpm tar
+}
+
+package_tests() {
+    local suite packages=$root/systemtest/packages
+    only_with_all step "building the packages" portable_packages || return
+    only_with_all check "lintian and package size" "$packages" lintian
+    for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
+    only_with_all check .rpm "$packages" rpm trixie
+    only_with_all check tarball "$packages" tar trixie
 }
 
 # only_with_all step|check NAME COMMAND...

@@ -62,6 +62,18 @@ final class ConfigurationReferenceTest {
     }
 
     @Test
+    void thePackagedFileChangesNothingAndShowsEverySetting() throws IOException {
+        Path file = ROOT.resolve("packaging/agent.conf");
+        assertEquals(AgentConfig.standard(), AgentConfig.load(file));
+        for (Setting setting : settings()) {
+            List<String> values =
+                    Manual.find("(?m)^#" + setting.key() + " = (.*)", Manual.read(file));
+            assertEquals(1, values.size(), setting.key());
+            load(setting, values.getFirst());
+        }
+    }
+
+    @Test
     void listsWarrensEnvironmentVariables() throws IOException {
         String shipped = "(?!bench/|lab/)\\w+/src/main/.*|packaging/.*";
         Set<String> used = new TreeSet<>();

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+#
+# Creates and enters minimal Debian roots. Sourced after packaging/setup.sh.
+
+# bootstrap SUITE TARGET LOG [OPTION...]: TARGET is a directory or a .tar file.
+bootstrap() {
+    local setting options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+    need_commands mmdebstrap mount pivot_root unshare
+    [[ -e $keyring ]] || install_packages debian-archive-keyring
+    while IFS= read -r setting; do
+        options+=("--aptopt=$setting")
+    done < <(apt-config dump --no-empty Acquire::Check-Valid-Until)
+    say "creating a minimal Debian $1"
+    unshare --mount mmdebstrap --variant=minbase --keyring="$keyring" --dpkgopt=force-unsafe-io "${options[@]}" "$1" "$2" \
+        ${WARREN_DEBIAN_MIRROR:+"$WARREN_DEBIAN_MIRROR"} >"$3" 2>&1 </dev/null || die "could not create the root; see $3"
+}
+
+# enter MACHINE COMMAND...: PATH has no sbin, as after a plain `su`. All processes end with the command.
+enter() {
+    local name environment=(HOME=/root PATH=/usr/bin:/bin)
+    for name in http_proxy https_proxy no_proxy; do
+        [[ ! ${!name:-} ]] || environment+=("$name=${!name}")
+    done
+    # Not chroot: the demo enters mount namespaces, which would take it back to this machine's root.
+    unshare --mount --propagation private --pid --fork --kill-child \
+        bash -es "$1" env -i "${environment[@]}" "${@:2}" <<'SCRIPT'
+mount --bind "$1" "$1"
+mount -o remount,bind,exec,dev "$1"
+cd "$1"
+shift
+mount -t proc proc proc
+mount -t tmpfs -o mode=0755 run run
+cp /etc/resolv.conf run/resolv.conf
+mount --rbind /sys sys
+mount --rbind /dev dev
+pivot_root . mnt
+hash -r
+umount --lazy /mnt
+cd /
+"$@" </dev/null
+SCRIPT
+}
