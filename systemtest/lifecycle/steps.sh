@@ -1,0 +1,246 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+#
+# The scenarios of package-lifecycle. Runs only inside the guest, after helpers.sh.
+
+scenario_fresh() {
+    if [[ ! -e /srv/rebooted ]]; then
+        steps create_network install_package init_cluster join_peer check_units run_container use_cni \
+            upgrade_with_kernel_tunnel activate_by_socket run_network_managers reboot_guest
+    else
+        steps resume_after_reboot replace_userspace_tunnel remove_package reinstall_package purge_package
+    fi
+}
+
+scenario_copied() {
+    steps create_network install_copy init_cluster join_peer replace_copy purge_package
+}
+
+# wg0 stands for a VPN, so Warren uses wg1.
+create_network() {
+    cat >/srv/network <<'SCRIPT'
+ip netns add peer
+ip link add lan type veth peer name lan netns peer
+ip address add 192.0.2.1/24 dev lan
+ip link set lan up
+ip -n peer address add 192.0.2.2/24 dev lan
+ip -n peer link set lan up
+ip -n peer link set lo up
+ip link add wg0 type wireguard
+SCRIPT
+    cat >/etc/systemd/system/lan.service <<'UNIT'
+[Unit]
+Before=network-online.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -e /srv/network
+[Install]
+WantedBy=network-online.target
+UNIT
+    systemctl --quiet enable --now lan
+    sysctls >/srv/sysctls
+    { ip -4 rule && ip -6 rule; } >/srv/rules
+}
+
+install_package() {
+    not command -v java
+    dpkg -i warren.deb
+}
+
+init_cluster() {
+    warren init --name one --endpoint 192.0.2.1 >/dev/null
+    attach_local
+}
+
+attach_local() {
+    ip netns add local
+    warren attach local --netns /run/netns/local
+}
+
+join_peer() {
+    ip netns add remote
+    start_peer
+    warren token | peer join - --name two
+    attach_remote
+    await reaches_remote
+}
+
+check_units() {
+    local unit
+    for unit in warren warren-tunnel@x warren-relay@x; do
+        systemd-analyze security --threshold=35 $unit.service | tail -n 1
+    done
+    has '^Max core file size +0 +0' "/proc/$(systemctl show -P MainPID warren)/limits"
+    journalctl -t warren --output=cat PRIORITY=6 | has '^INFO .*agent ready'
+    not warren teardown
+    reaches_remote
+}
+
+run_container() {
+    iptables-legacy -P FORWARD DROP
+    rm -f /run/xtables.lock
+    systemctl --quiet enable --now docker
+    timeout 10 docker volume ls # contacts every plugin socket, even ours while it is disabled
+    warren docker enable
+    tar -C /usr -c bin/busybox | docker import - busybox
+    docker run --detach --name web --network warren --restart always --stop-signal KILL busybox busybox sleep 9999
+    check_container
+    iptables-legacy -C FORWARD -j WARREN
+}
+
+check_container() {
+    await reaches_remote in_web
+    await docker exec web busybox ping -c 1 remote
+    await reaches_by_name
+}
+
+reaches_by_name() { ip netns exec remote busybox nslookup -type=a web. 169.254.1.1; }
+
+# The namespace belongs to another user's process.
+use_cni() {
+    warren cni enable
+    ls -L /etc/cni/net.d/10-warren.conflist {/opt/cni/bin,/usr/lib/cni,/usr/local/libexec/netavark}/warren
+    systemd-run --quiet --unit=task --service-type=exec -p PrivateNetwork=yes -p User=nobody sleep 9999
+    local netns
+    netns=/proc/$(systemctl show -P MainPID task)/ns/net
+    CNI_COMMAND=ADD CNI_CONTAINERID=task CNI_NETNS=$netns CNI_IFNAME=eth0 CNI_PATH=/opt/cni/bin /opt/cni/bin/warren \
+        <<<'{"cniVersion":"1.0.0","name":"warren","type":"warren"}'
+    await reaches_remote nsenter --net="$netns"
+    await nsenter --net="$netns" nft list table inet warren_dns
+}
+
+upgrade_with_kernel_tunnel() {
+    ip -o link show type wireguard | has ' wg1:'
+    under_ping 0 dpkg -i next.deb
+    has -zx "WARREN_BUILD=$(</usr/lib/warren/build)" "/proc/$(systemctl show -P MainPID warren)/environ"
+    check_container
+    await is_healthy
+}
+
+activate_by_socket() {
+    systemctl stop warren
+    docker restart web
+    systemctl is-active warren
+    check_container
+}
+
+# Both are configured to take every link except the test's own.
+run_network_managers() {
+    local link
+    routes | sort >/tmp/routes
+    mkdir -p /run/systemd/network /run/NetworkManager/conf.d
+    printf '[Match]\nName=w*\n[Network]\nConfigureWithoutCarrier=yes\n' >/run/systemd/network/50-all.network
+    printf '[main]\ndns=none\n[keyfile]\nunmanaged-devices=except:interface-name:w*\n' >/run/NetworkManager/conf.d/test.conf
+    under_ping 0 systemctl start systemd-networkd NetworkManager
+    for link in $(ip -o link | awk -F '[:@ ]+' '/alias warren$/ { print $2 }'); do
+        networkctl --json=short status "$link" | has '"AdministrativeState":"unmanaged"'
+        nmcli -g GENERAL.REASON device show "$link" | has '^77 ' # unmanaged by a udev rule
+    done
+    networkctl --json=short status wg0 | has 50-all.network
+    nmcli -g GENERAL.REASON device show wg0 | not has '^77 '
+    await routes_are_unchanged # the agent restores the unreachable routes
+}
+
+routes_are_unchanged() { routes | sort | diff /tmp/routes -; }
+
+reboot_guest() {
+    touch /srv/rebooted
+    systemctl reboot
+    sleep infinity
+}
+
+resume_after_reboot() {
+    systemctl is-system-running --wait
+    ip netns add remote
+    start_peer
+    attach_remote
+    attach_local
+    check_container
+}
+
+# A listed member makes the agent start its relay.
+replace_userspace_tunnel() {
+    local key
+    key=$(warren peers --json | grep -oE '[A-Za-z0-9+/]{43}=')
+    systemctl stop warren
+    echo 'tunnel = userspace' >>/etc/warren/agent.conf
+    mkdir -p /run/warren/relay
+    echo "$key 192.0.2.2:9" >/run/warren/relay/members
+    systemctl start warren
+    await runs_in_unit relay
+    await runs_in_unit tunnel
+    under_ping 0 systemctl restart warren
+    under_ping 25 install_and_await_tunnel
+    await runs_in_unit relay
+    udevadm info --query=property /sys/class/net/wg1 | has -x NM_UNMANAGED=1
+}
+
+install_and_await_tunnel() {
+    dpkg -i warren.deb
+    await runs_in_unit tunnel
+}
+
+remove_package() {
+    in_web nft list tables | has warren_dns
+    dpkg --remove warren
+    check_kernel_is_clean
+    in_web nft list tables | not has warren
+    [[ ! -e /etc/cni/net.d/10-warren.conflist ]]
+}
+
+check_kernel_is_clean() {
+    ip -o link | not has 'alias warren|: w[rx]'
+    ip link show wg0 >/dev/null
+    routes | empty
+    { ip -4 rule && ip -6 rule; } | diff /srv/rules -
+    { nft list ruleset && iptables-legacy-save && ip netns exec local nft list ruleset; } 2>/dev/null | not has -i warren
+    sysctls | diff /srv/sysctls -
+    not pgrep -af /usr/lib/warren
+    systemctl list-units --no-legend 'warren*' | empty
+}
+
+reinstall_package() {
+    sed -i '/^tunnel/d' /etc/warren/agent.conf
+    dpkg -i warren.deb
+    systemctl is-enabled warren
+    [[ -e /etc/cni/net.d/10-warren.conflist ]]
+    docker restart web
+    check_container
+    docker rm --force web
+}
+
+purge_package() {
+    journalctl --quiet -t warren -t warren-tunnel -t warren-relay --priority=err | empty
+    systemctl stop peer
+    dpkg --purge warren
+    check_kernel_is_clean
+    find / /run -xdev \( -path /srv/peer -o -path /run/guest \) -prune -o -iname '*warren*' -print | empty
+    [[ ! -e /etc/cni && ! -e /opt/cni && ! -e /run/wireguard ]]
+    [[ ! -S /run/docker.sock ]] || docker network ls --quiet --filter driver=warren | empty
+}
+
+# That release's ruleset is a syntax error for Debian 13's nft, so it gets Debian 12's.
+install_copy() {
+    printf '#!/bin/sh\nLD_LIBRARY_PATH=/run/guest/old exec /run/guest/old/nft "$@"\n' >/usr/local/sbin/nft
+    chmod +x /usr/local/sbin/nft
+    nft --version
+    cp -r jdk /srv/jdk
+    cp -r old /usr/lib/warren
+    ln -s /usr/lib/warren/bin/warren /usr/local/bin/warren
+    export WARREN_JAVA_HOME=/srv/jdk
+    sed 's|^ExecStart=.*|& --port 51830\nEnvironment=WARREN_JAVA_HOME=/srv/jdk|' old.service >/etc/systemd/system/warren.service
+    mkdir /etc/warren
+    echo 'tunnel = userspace' >/etc/warren/agent.conf
+    systemctl --quiet enable --now warren
+}
+
+replace_copy() {
+    has /warren.service "/proc/$(pgrep -f WireguardMain)/cgroup"
+    under_ping 25 install_and_await_tunnel
+    systemctl show -P FragmentPath warren | has ^/usr/lib/
+    systemctl is-enabled warren
+    ss -Huln 'sport = 51830' | has .
+    find /usr/lib/warren -name '*.jar' | empty
+    await is_healthy
+}
