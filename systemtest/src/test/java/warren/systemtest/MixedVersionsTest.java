@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
+import warren.control.InitRequest;
+import warren.control.PeerStatus;
+import warren.lab.Await;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.WarrenNode;
+
+/// Commit 3e15212 and the current build in one cluster. Each node has one container.
+@Tag("root")
+@Tag("long")
+final class MixedVersionsTest {
+    private final String old = Fixtures.path("old-release", "3e15212");
+    private final String current = Dist.launcher();
+
+    @AutoClose private final Lan lan = new Lan();
+    private final WarrenNode a = new WarrenNode(lan.machine("a", 1), old);
+    private final WarrenNode b = new WarrenNode(lan.machine("b", 2), current);
+    private final WarrenNode c = new WarrenNode(lan.machine("c", 3), old);
+    private final List<WarrenNode> nodes = List.of(a, b, c);
+
+    @Test
+    void joinRotateUpgradeAndRollBack() {
+        a.init();
+        b.join(a);
+        c.join(b);
+        nodes.forEach(node -> node.container(container(node), address(node)));
+        awaitCluster(b);
+        useCommandLine(old, b);
+        useCommandLine(current, a);
+
+        rotate(a, 2);
+        rotate(b, 3);
+        awaitCluster(b);
+
+        SteadyPing bystanders = new SteadyPing(b, container(b), address(c));
+        a.upgrade(current);
+        awaitCluster(a, b);
+        assertEquals(List.of(), bystanders.unanswered());
+        c.upgrade(current);
+        awaitCluster(a, b, c);
+
+        b.upgrade(old); // all its state was written by the current build
+        awaitCluster(a, c);
+        rotate(c, 4);
+        b.container("late", "10.100.0.20");
+        awaitName(a, "late", "10.100.0.20");
+        a.awaitPing(container(a), "10.100.0.20");
+        awaitCluster(a, c);
+    }
+
+    @Test
+    void aNodeWithAFullRecordUpgradesAndRotates() {
+        // 1030 of 1032 bytes once the node has an address block
+        List<String> endpoints = List.of("10.9.0.1", host('x'), host('y'), host('z'));
+        a.startAgent();
+        a.ask(agent -> agent.init(new InitRequest("a".repeat(42), null, endpoints)));
+        a.await("it has a block", agent -> !agent.status().node().blocks().isEmpty());
+
+        a.upgrade(current);
+        a.awaitProblem("record is full, so peers do not learn its capabilities, version");
+        assertEquals(4, a.ask(ControlClient::status).node().endpoints().size());
+
+        assertEquals(2, a.json("secret", "rotate").path("epoch").asInt());
+        a.awaitProblem("do not learn its endpoint " + host('z'));
+    }
+
+    private static String host(char letter) {
+        return (String.valueOf(letter).repeat(40) + ".").repeat(6) + "invalid";
+    }
+
+    private void rotate(WarrenNode initiator, int epoch) {
+        SteadyPing ping = new SteadyPing(a, container(a), address(b));
+        initiator.warren("secret", "rotate").orFail();
+        for (WarrenNode node : nodes) {
+            node.await(
+                    "all hold secret " + epoch,
+                    agent ->
+                            agent.secret().epoch() == epoch
+                                    && agent.secret().ready() == nodes.size());
+        }
+        assertEquals(List.of(), ping.unanswered());
+    }
+
+    /// Checks traffic, names and health everywhere, and the versions that upgraded nodes report.
+    private void awaitCluster(WarrenNode... upgraded) {
+        for (WarrenNode from : nodes) {
+            from.awaitAlivePeers(2);
+            for (WarrenNode to : nodes) {
+                from.awaitPing(container(from), address(to));
+                awaitName(from, container(to), address(to));
+            }
+            assertFalse(
+                    from.ask(ControlClient::status).problems().toString().contains("cannot read"));
+            from.awaitHealthy();
+        }
+        List<String> names = Stream.of(upgraded).map(node -> node.machine().name()).toList();
+        for (WarrenNode node : upgraded) {
+            String version = node.ask(ControlClient::status).node().version();
+            assertTrue(version.matches("[0-9]+[.].*"), version);
+            node.await(
+                    "only " + names + " advertise a version",
+                    agent ->
+                            agent.peers().stream()
+                                    .allMatch(
+                                            peer ->
+                                                    advertises(
+                                                            peer,
+                                                            names.contains(peer.name())
+                                                                    ? version
+                                                                    : null)));
+        }
+    }
+
+    private static boolean advertises(PeerStatus peer, @Nullable String version) {
+        return Objects.equals(peer.version(), version)
+                && peer.capabilities().isEmpty() == (version == null);
+    }
+
+    private void useCommandLine(String launcher, WarrenNode node) {
+        Map.of(
+                        "status",
+                        address(node),
+                        "peers",
+                        "alive",
+                        "addresses",
+                        "10.100.0.0/16",
+                        "token",
+                        "warren1.",
+                        "secret status --json",
+                        "epoch")
+                .forEach(
+                        (command, expected) -> {
+                            String output = node.machine().sh("'" + launcher + "' " + command);
+                            assertTrue(output.contains(expected), command + ": " + output);
+                        });
+        node.machine().run(launcher, "why", container(node), address(c)).orFail();
+    }
+
+    private static void awaitName(WarrenNode from, String name, String address) {
+        Await.until(
+                container(from) + " resolves " + name,
+                () ->
+                        from.inContainer(
+                                        container(from),
+                                        "dig",
+                                        "+short",
+                                        "@169.254.1.1",
+                                        name + ".warren.internal")
+                                .out()
+                                .strip()
+                                .equals(address));
+    }
+
+    private static String container(WarrenNode node) {
+        return "on-" + node.machine().name();
+    }
+
+    private String address(WarrenNode node) {
+        return "10.100.0." + (10 + nodes.indexOf(node));
+    }
+}
