@@ -57,7 +57,9 @@ public final class WarrenNode {
 
     /// Restarts the agent from another installation.
     public void upgrade(String newLauncher) {
-        stopAgent("TERM");
+        if (agent().isAlive()) {
+            stopAgent("TERM");
+        }
         launcher = newLauncher;
         startAgent();
     }

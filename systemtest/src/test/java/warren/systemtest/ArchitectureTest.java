@@ -59,6 +59,7 @@ final class ArchitectureTest {
             agent.container may use kernel store
             agent.process may use
             agent.tunnel may use process kernel path store
+            agent.migration may use store container
             agent.dns may use kernel firewall container
             agent.host may use dns process loop kernel firewall container tunnel
             agent.probe may use loop host kernel firewall path

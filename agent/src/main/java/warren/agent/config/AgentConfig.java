@@ -140,7 +140,11 @@ public record AgentConfig(
             return null;
         }
         String value = line.substring(equals + 1).strip();
-        return switch (line.substring(0, equals).strip()) {
+        String key = line.substring(0, equals).strip();
+        if (key.equals("gossip-port")) {
+            return this; // obsolete, but older files may set it
+        }
+        return switch (key) {
             case "interface" -> isInterfaceName(value) ? withInterface(value) : null;
             case "port" -> port(value) > 0 ? withTunnelPort(port(value)) : null;
             case "join-port" -> port(value) > 0 ? withJoinPort(port(value)) : null;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.store.PendingPeer;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.namespace.NamespaceId;
@@ -108,6 +110,11 @@ public final class Containers {
         }
     }
 
+    /// See [AddressPlan#avoid].
+    public void avoid(Supplier<List<PendingPeer>> peers) {
+        plan.avoid(peers);
+    }
+
     public Collection<Container> all() {
         return List.copyOf(attached.values());
     }
@@ -154,6 +161,10 @@ public final class Containers {
         List<AddressPlan.Conflict> conflicts = new ArrayList<>(plan.resolve(others, nowNanos));
         if (conflicts.removeIf(conflict -> conflict.container().equals(HOST))) {
             plan.release(HOST);
+        }
+        IpAddress own = hostAddress();
+        if (own != null && !network.around(own).isCommon()) {
+            plan.release(HOST); // it dates from when the overlay was flat
         }
         plan.prepare(others, nowNanos);
         if (hostAddress() == null) {

@@ -25,6 +25,10 @@ public interface Kernel extends AutoCloseable {
     /// Makes one change. Making it again changes nothing.
     void apply(Change change) throws IOException;
 
+    /// Removes the IPv6 policy rules that commit 4000774 added for each container. They would block
+    /// a later container with the same name and another address.
+    void removeObsoleteRules() throws IOException;
+
     /// A link's setting, or null where the link has no such setting, as without IPv6.
     @Nullable Integer setting(LinkSetting setting, String link) throws IOException;
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
@@ -25,6 +26,8 @@ import warren.net.IpAddress;
 
 /// The real network stack, of the namespace that the agent runs in.
 public final class NetlinkKernel implements Kernel {
+    private static final Set<Integer> OBSOLETE_PRIORITIES = Set.of(1, 5191, 5192);
+
     private final Rtnetlink rtnetlink;
 
     private NetlinkKernel(Rtnetlink rtnetlink) {
@@ -38,6 +41,16 @@ public final class NetlinkKernel implements Kernel {
     @Override
     public Snapshot snapshot() throws IOException {
         return snapshot(RtnetlinkConstants.RT_TABLE_MAIN, List.of());
+    }
+
+    @Override
+    public void removeObsoleteRules() throws IOException {
+        for (Rule rule : rtnetlink.rules(Family.INET6)) {
+            if (OBSOLETE_PRIORITIES.contains(rule.priority())) {
+                rtnetlink.ruleDelete(
+                        Family.INET6, rule.priority(), RtnetlinkConstants.RTPROT_WARREN);
+            }
+        }
     }
 
     @Override

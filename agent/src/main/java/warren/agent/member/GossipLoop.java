@@ -33,6 +33,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
+import warren.cluster.store.PendingPeer;
 import warren.cluster.store.StateFiles;
 import warren.net.IpAddress;
 
@@ -63,6 +64,7 @@ public final class GossipLoop {
     // Owned by the loop.
     private final Gossip gossip;
     private final Ledger ledger;
+    private final PendingPeers pending;
     private final NameCache nameCache;
     private final NetworkReplica networks;
     private final Clones clones = new Clones();
@@ -104,7 +106,8 @@ public final class GossipLoop {
                         host.random(),
                         host.nanoTime(),
                         host.judge(node.cluster().id()));
-        this.ledger = new Ledger(node, files, gossip);
+        this.pending = new PendingPeers(node.cluster().id(), files, gossip);
+        this.ledger = new Ledger(node, files, gossip, pending);
         this.nameCache = new NameCache(files, gossip);
         this.networks = new NetworkReplica(host, loop, gossip, files);
     }
@@ -118,6 +121,7 @@ public final class GossipLoop {
         updateStanding();
         gossip.restore(node.others(), host.nanoTime());
         view = new MembersView(ledger.own(), gossip.members());
+        pending.restore();
         networks.restore();
         nameCache.restore();
         names = Map.copyOf(gossip.names());
@@ -188,6 +192,11 @@ public final class GossipLoop {
         return namesCurrent;
     }
 
+    /// The members from before a migration that this node has not met again.
+    public List<PendingPeer> pendingPeers() {
+        return pending.all();
+    }
+
     public NetworkReplica networks() {
         return networks;
     }
@@ -232,7 +241,7 @@ public final class GossipLoop {
     public boolean forget(NodeId id) throws IOException {
         return loop.call(
                 () -> {
-                    boolean done = gossip.forget(id, host.nanoTime());
+                    boolean done = gossip.forget(id, host.nanoTime()) || pending.forget(id);
                     publishView();
                     return done;
                 },

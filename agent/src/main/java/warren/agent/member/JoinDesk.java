@@ -24,6 +24,7 @@ import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.Problem;
@@ -33,6 +34,10 @@ import warren.net.IpAddress;
 /// This node's answers in join exchanges: who may join, and what newcomers are told. Thread-safe.
 public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeable {
     private static final long CALLS_REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
+
+    /// A new node would not know which addresses the missing ones own.
+    private static final String MIGRATING =
+            "new nodes cannot join until all existing ones are upgraded";
 
     private final Host host;
     private final SavedNode node;
@@ -94,6 +99,10 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
         if (reason != null) {
             throw new RefusedException(new Problem("no token: " + reason, null));
         }
+        if (!gossip.pendingPeers().isEmpty()) {
+            throw new RefusedException(
+                    new Problem("no token: " + MIGRATING, "`warren status` lists them"));
+        }
         Set<HostPort> seeds = new LinkedHashSet<>(Rejoiner.addresses(gossip.view().own()));
         gossip.view().members().stream()
                 .filter(member -> member.state() == MemberState.ALIVE)
@@ -127,6 +136,12 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
 
     @Override
     public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
+        NodeRecord record = wanted.newcomer().record();
+        if (!gossip.pendingPeers().isEmpty()
+                && record.content().claims().isEmpty()
+                && !gossip.isMember(record.id())) {
+            throw new IOException(MIGRATING);
+        }
         gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(wanted.newcomer().record().id(), source);
     }

@@ -22,6 +22,7 @@ final class Ledger {
     private final SavedNode node;
     private final NodeFiles files;
     private final Gossip gossip;
+    private final PendingPeers pending;
     private NodeRecord own;
 
     /// The content of `own` before it was trimmed to fit.
@@ -32,7 +33,8 @@ final class Ledger {
     private boolean secretsUnsaved;
     private long saveAtNanos;
 
-    Ledger(SavedNode node, NodeFiles files, Gossip gossip) {
+    Ledger(SavedNode node, NodeFiles files, Gossip gossip, PendingPeers pending) {
+        this.pending = pending;
         this.node = node;
         this.files = files;
         this.gossip = gossip;
@@ -121,10 +123,12 @@ final class Ledger {
                 gossip.known().stream()
                         .filter(each -> !each.record().id().equals(record.id()))
                         .toList());
+        pending.removeMet();
         recordsUnsaved = false;
     }
 
     void saveSecrets() throws IOException {
+        pending.saveVouching();
         files.saveSecrets(node.cluster().id(), gossip.epochs(), gossip.evictions());
         secretsUnsaved = false;
     }

@@ -148,6 +148,11 @@ public final class Rejoiner {
         }
     }
 
+    /// Runs one exchange on the calling thread.
+    void joinAt(List<HostPort> addresses) throws IOException {
+        welcome(join(addresses));
+    }
+
     private interface Exchange {
         void run() throws IOException;
     }
@@ -235,7 +240,8 @@ public final class Rejoiner {
         if (unknown == null) {
             throw new IllegalStateException("a node holds a secret");
         }
-        if (isAlone()) {
+        // After a migration, the peer may be the one that is behind.
+        if (isAlone() && gossip.pendingPeers().isEmpty()) {
             outcast =
                     "a member rejects all of this node's secrets: the cluster secret was"
                             + " rotated too many times while it was offline; "
@@ -261,7 +267,7 @@ public final class Rejoiner {
     private void refused(@Nullable JoinFailure reason) {
         if (reason == JoinFailure.EVICTED) {
             outcast = "this node was evicted from the cluster; " + JOIN_ANEW;
-        } else if (reason == JoinFailure.OUTDATED) {
+        } else if (reason == JoinFailure.OUTDATED && gossip.pendingPeers().isEmpty()) {
             outcast =
                     "the cluster rotated its secret and has no earlier record of this"
                             + " node; "

@@ -16,6 +16,7 @@ import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.loop.Loop;
+import warren.agent.migration.Migration;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -102,6 +103,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         } else {
             noteState(files.directory().mend());
             node.parts().desk.open(config.joinPort());
+            node.parts().pendingDialer.poll();
         }
         nextLookNanos = host.nanoTime() + KEEP_PERIOD.toNanos();
         return nextLookNanos;
@@ -145,6 +147,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     private void resume() throws IOException {
+        Migration.run(files);
         SavedNode saved = files.load();
         if (saved == null) {
             return;

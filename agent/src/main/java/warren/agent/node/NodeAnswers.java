@@ -3,12 +3,14 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
 import warren.agent.report.AddressTable;
 import warren.agent.report.NamedNodes;
 import warren.agent.report.UnequalTrust;
 import warren.cluster.node.Member;
+import warren.cluster.store.PendingPeer;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
@@ -76,6 +78,11 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public NodeRef evict(NodeRequest request) throws IOException {
         requireMember();
+        PendingPeer pending = pendingPeer(request);
+        if (pending != null) {
+            parts.gossip.evict(pending.id(), pending.name());
+            return new NodeRef(pending.name(), pending.id().toString());
+        }
         Member member = NamedNodes.find(request.node(), parts.gossip.view());
         parts.gossip.evict(member.id(), member.record().name());
         parts.reconciler.passNow();
@@ -84,12 +91,24 @@ public final class NodeAnswers implements NodeApi {
 
     @Override
     public NodeRef forget(NodeRequest request) throws IOException {
+        PendingPeer pending = pendingPeer(request);
+        if (pending != null && parts.gossip.forget(pending.id())) {
+            return new NodeRef(pending.name(), pending.id().toString());
+        }
         Member member = NamedNodes.find(request.node(), parts.gossip.view());
         if (!parts.gossip.forget(member.id())) {
             throw notDead(member);
         }
         parts.reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
+    }
+
+    /// Only by its full ID, which `status` prints: a current member may have the same name.
+    private @Nullable PendingPeer pendingPeer(NodeRequest request) {
+        return parts.gossip.pendingPeers().stream()
+                .filter(peer -> peer.id().toString().equals(request.node()))
+                .findFirst()
+                .orElse(null);
     }
 
     private static RefusedException notDead(Member member) {

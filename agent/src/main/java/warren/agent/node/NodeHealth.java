@@ -61,6 +61,7 @@ final class NodeHealth {
         problems.addAll(clones());
         problems.addAll(parts.rejoiner.problems(apart));
         problems.addAll(parts.desk.problems());
+        problems.addAll(parts.pendingDialer.problems());
         return parts.report.status(problems, count);
     }
 

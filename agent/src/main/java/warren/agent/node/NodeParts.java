@@ -15,6 +15,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.JoinDesk;
 import warren.agent.member.JoinDialer;
 import warren.agent.member.MemberListener;
+import warren.agent.member.PendingPeerDialer;
 import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
 import warren.agent.network.NamedNetworks;
@@ -60,6 +61,7 @@ final class NodeParts {
     final CniEngine cni;
     final ClockWatch clock;
     final Rejoiner rejoiner;
+    final PendingPeerDialer pendingDialer;
     final JoinDesk desk;
     final StatusReport report;
     final Inquiries inquiries;
@@ -145,6 +147,8 @@ final class NodeParts {
         this.clock = new ClockWatch(host, files, gossip, this::useTunnelKey);
         Rejoiner back = new Rejoiner(host, node, gossip, this::welcome);
         this.rejoiner = back;
+        this.pendingDialer = new PendingPeerDialer(host, gossip, back);
+        containers.avoid(gossip::pendingPeers);
         this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener());
         this.report = new StatusReport(host, node, gossip, reconciler);
         this.inquiries =

@@ -153,6 +153,9 @@ final class KernelStep {
         if (now == null) {
             throw new IOException("the tunnel's interface has just gone");
         }
+        if (wish == null && parts.node().cluster().network().flat()) {
+            kernel.removeObsoleteRules(); // once, after nftables has taken over from them
+        }
         removeStrayLinks(snapshot);
         isolate(snapshot, found);
         Wish next = network(facts, ways, now, snapshot).wish();

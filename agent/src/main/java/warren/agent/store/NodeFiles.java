@@ -24,6 +24,9 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.cluster.store.NamesFile;
+import warren.cluster.store.NewerFormatException;
+import warren.cluster.store.PendingPeer;
+import warren.cluster.store.PendingPeersFile;
 import warren.cluster.store.StateFiles;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -47,21 +50,31 @@ import warren.net.PublicKey;
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists where Docker is served        | `docker enable`         |
 /// | `cni`             | empty; exists where CNI is enabled          | `cni enable`            |
+/// | `pending-peers`   | members not met since the migration         | migration, gossip loop  |
+/// | `flat-overlay`    | the cluster's ID, if its overlay is flat    | migration, join         |
+/// | `format-1/`       | the files as they were before the migration | migration               |
 public final class NodeFiles {
-    private static final String IDENTITY = "identity";
-    private static final String TUNNEL_KEY = "wireguard.key";
-    private static final String SECRETS = "secrets";
-    private static final String SETTINGS = "node.json";
-    private static final String RECORDS = "records";
+    public static final String BACKUP = "format-1";
+
+    /// Exists only in format 1.
+    public static final String EVICTIONS = "evictions";
+
+    public static final String IDENTITY = "identity";
+    public static final String TUNNEL_KEY = "wireguard.key";
+    public static final String SECRETS = "secrets";
+    public static final String SETTINGS = "node.json";
+    public static final String RECORDS = "records";
     private static final String NAMES = "names";
     private static final String NETWORKS = "networks";
-    private static final String ADDRESSES = "addresses";
+    public static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
-    private static final String CONTAINERS = "containers.json";
+    public static final String CONTAINERS = "containers.json";
     private static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     private static final String DOCKER = "docker";
     private static final String CNI = "cni";
+    private static final String PENDING_PEERS = "pending-peers";
+    private static final String FLAT_OVERLAY = "flat-overlay";
 
     private final StateDirectory directory;
 
@@ -77,6 +90,7 @@ public final class NodeFiles {
     ///
     /// @throws IOException naming the file that is missing or damaged; no file is changed
     public @Nullable SavedNode load() throws IOException {
+        refuseNewer();
         byte[] file = directory.read(RECORDS);
         if (file == null) {
             return null;
@@ -100,9 +114,50 @@ public final class NodeFiles {
                 read(TUNNEL_KEY, NodeFiles::tunnelKey),
                 secrets().secrets(),
                 read(SETTINGS, NodeSettings::parse),
-                records.cluster(),
+                records.cluster().withFlatNetwork(isFlat(records.cluster().id())),
                 own,
                 others);
+    }
+
+    /// Checks all files before any is parsed: a later release may have dropped or changed others,
+    /// which must not be mistaken for damage. `names` is only a cache.
+    public void refuseNewer() throws IOException {
+        for (String name :
+                List.of(RECORDS, IDENTITY, SECRETS, ADDRESSES, NETWORKS, PENDING_PEERS)) {
+            byte[] file = directory.read(name);
+            try {
+                if (file != null) {
+                    StateFiles.refuseNewer(file);
+                }
+            } catch (NewerFormatException e) {
+                throw new IOException(
+                        "cannot use " + directory.path(name) + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private boolean isFlat(ClusterId cluster) throws IOException {
+        byte[] file = directory.read(FLAT_OVERLAY);
+        return file != null && cluster.equals(parsed(FLAT_OVERLAY, file, NodeFiles::clusterId));
+    }
+
+    private static ClusterId clusterId(byte[] file) {
+        return ClusterId.parse(new String(file, StandardCharsets.US_ASCII).strip());
+    }
+
+    public List<PendingPeer> pendingPeers(ClusterId cluster) throws IOException {
+        byte[] file = directory.read(PENDING_PEERS);
+        return file == null
+                ? List.of()
+                : parsed(PENDING_PEERS, file, bytes -> PendingPeersFile.parse(cluster, bytes));
+    }
+
+    public void savePendingPeers(ClusterId cluster, List<PendingPeer> peers) throws IOException {
+        if (peers.isEmpty()) {
+            directory.delete(PENDING_PEERS);
+        } else {
+            directory.write(PENDING_PEERS, PendingPeersFile.encode(cluster, peers));
+        }
     }
 
     /// Whether files of a node exist although [#load] finds none: it was not created completely, or
@@ -213,9 +268,13 @@ public final class NodeFiles {
                         LEASES,
                         INTERFACE,
                         DOCKER,
-                        CNI)) {
+                        CNI,
+                        PENDING_PEERS,
+                        FLAT_OVERLAY,
+                        EVICTIONS)) {
             directory.delete(file);
         }
+        directory.deleteSubdirectory(BACKUP);
     }
 
     /// The tunnel's interface that was last used with this setting; null if there was none.
@@ -262,6 +321,10 @@ public final class NodeFiles {
 
     public void saveRecords(ClusterDescriptor cluster, NodeRecord own, List<KnownNode> others)
             throws IOException {
+        if (cluster.network().flat() && !isFlat(cluster.id())) {
+            directory.write(
+                    FLAT_OVERLAY, (cluster.id() + "\n").getBytes(StandardCharsets.US_ASCII));
+        }
         List<KnownNode> all = new ArrayList<>(others);
         all.add(new KnownNode(own, MemberState.ALIVE, 1));
         directory.write(RECORDS, StateFiles.records(cluster, all));
@@ -300,7 +363,7 @@ public final class NodeFiles {
                 + " with `warren leave --force`";
     }
 
-    private static PrivateKey tunnelKey(byte[] file) {
+    public static PrivateKey tunnelKey(byte[] file) {
         return PrivateKey.ofBase64(new String(file, StandardCharsets.US_ASCII).strip());
     }
 }

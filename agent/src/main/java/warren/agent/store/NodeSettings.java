@@ -38,7 +38,7 @@ public record NodeSettings(
     }
 
     /// @throws IllegalArgumentException saying what is wrong
-    static NodeSettings parse(byte[] json) {
+    public static NodeSettings parse(byte[] json) {
         try {
             JsonNode tree = JsonMapper.shared().readTree(json);
             return new NodeSettings(

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads
@@ -118,6 +119,30 @@ public final class StateDirectory {
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Creates a subdirectory if necessary. [#mend] does not restore its files.
+    public StateDirectory subdirectory(String name) throws IOException {
+        try {
+            Files.createDirectories(
+                    path(name), PosixFilePermissions.asFileAttribute(DIRECTORY_MODE));
+            forceDirectory();
+        } catch (IOException e) {
+            throw new IOException("cannot create " + path(name) + ": " + reason(e), e);
+        }
+        return open(path(name));
+    }
+
+    /// Deletes a subdirectory with its files. It does not follow a symbolic link.
+    public void deleteSubdirectory(String name) throws IOException {
+        if (Files.exists(path(name))) {
+            try (Stream<Path> tree = Files.walk(path(name))) {
+                for (Path file : tree.toList().reversed()) {
+                    Files.delete(file);
+                }
+            }
+            forceDirectory();
         }
     }
 

@@ -3,6 +3,7 @@ package warren.agent.host;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -277,7 +278,11 @@ public final class MemoryHost implements Host {
         if (open == null) {
             throw new IOException("Connection refused");
         }
-        return new MemoryJoin(open, source, losesWelcomes);
+        try {
+            return new MemoryJoin(open, source, losesWelcomes);
+        } catch (UncheckedIOException e) {
+            throw new IOException("Connection reset", e);
+        }
     }
 
     /// Whether another program has the port for joins.

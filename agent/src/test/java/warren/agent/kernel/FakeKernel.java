@@ -266,4 +266,7 @@ public final class FakeKernel implements Kernel {
                 .findFirst()
                 .orElse("?");
     }
+
+    @Override
+    public void removeObsoleteRules() {}
 }

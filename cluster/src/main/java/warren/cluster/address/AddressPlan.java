@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.store.PendingPeer;
 import warren.cluster.store.StateFiles;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -93,6 +95,8 @@ public final class AddressPlan {
     private final Map<IpPrefix, Long> emptySince = new HashMap<>();
 
     private ToIntFunction<List<Claim>> excess = _ -> 0;
+    private Supplier<List<PendingPeer>> pending = List::of;
+
     private long lamport;
 
     /// The last address given. The search for the next starts behind it, so that a released address
@@ -147,6 +151,15 @@ public final class AddressPlan {
         return plan;
     }
 
+    /// Keeps away from the addresses of members that have no current record.
+    public void avoid(Supplier<List<PendingPeer>> peers) {
+        pending = peers;
+    }
+
+    private OthersClaims claimsOf(Collection<Member> others) {
+        return new OthersClaims(network, others, pending.get());
+    }
+
     /// Gives an address to container `name`. A container that has one keeps it.
     ///
     /// @param wanted the address asked for; null for any of the common network
@@ -159,7 +172,7 @@ public final class AddressPlan {
                     ? new Allocation.Given(held)
                     : refused(name + " has the address " + held + " already");
         }
-        OthersClaims claimed = new OthersClaims(network, others);
+        OthersClaims claimed = claimsOf(others);
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
                 : allocateGiven(name, wanted, claimed, nowNanos);
@@ -180,7 +193,7 @@ public final class AddressPlan {
                     ? new Allocation.Given(held)
                     : refused(name + " has the address " + held + " already");
         }
-        return allocateAny(name, within, new OthersClaims(network, others), nowNanos);
+        return allocateAny(name, within, claimsOf(others), nowNanos);
     }
 
     /// Chooses a free address in this node's usable blocks, without allocating it.
@@ -201,7 +214,7 @@ public final class AddressPlan {
                                         Objects.requireNonNull(claims.get(block))
                                                 .isUsable(nowNanos))
                         .toList();
-        Set<IpAddress> avoided = new OthersClaims(network, others).singles();
+        Set<IpAddress> avoided = claimsOf(others).singles();
         avoided.addAll(allocations.values());
         for (IpAddress address : preferred) {
             if (!avoided.contains(address)
@@ -224,7 +237,7 @@ public final class AddressPlan {
     /// or soon.
     public Allocation.@Nullable Refused exhaustion(Collection<Member> others) {
         ContainerNetwork common = network.common();
-        OthersClaims claimed = new OthersClaims(network, others);
+        OthersClaims claimed = claimsOf(others);
         Set<IpAddress> avoided = claimed.singles();
         avoided.addAll(allocations.values());
         boolean room = blocks(common).stream().anyMatch(block -> free(block, avoided) != null);
@@ -252,7 +265,7 @@ public final class AddressPlan {
 
     /// Claims a first block if there is none, so that the first container need not wait.
     public void prepare(Collection<Member> others, long nowNanos) {
-        OthersClaims claimed = new OthersClaims(network, others);
+        OthersClaims claimed = claimsOf(others);
         observe(claimed);
         if (blocks(network.common()).isEmpty()) {
             claimBlock(network.common(), claimed, nowNanos);
@@ -263,7 +276,7 @@ public final class AddressPlan {
     /// keeps addresses in use as single claims. Returns the addresses that are in use on both
     /// sides.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
-        OthersClaims claimed = new OthersClaims(network, others);
+        OthersClaims claimed = claimsOf(others);
         observe(claimed);
         for (OthersClaims.Theirs theirs : claimed.present()) {
             resolve(theirs.claim(), theirs.member().id());
@@ -387,6 +400,10 @@ public final class AddressPlan {
             if (entry.getValue().equals(wanted)) {
                 return wanted + " is in use by " + entry.getKey() + " on this node";
             }
+        }
+        PendingPeer absent = others.pendingOwner(wanted);
+        if (absent != null) {
+            return wanted + " belongs to node " + absent.name() + ", which is not upgraded yet";
         }
         IpPrefix single = IpPrefix.of(wanted);
         Own mine = claims.get(single);

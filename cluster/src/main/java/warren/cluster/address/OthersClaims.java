@@ -6,10 +6,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Member;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.store.PendingPeer;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -23,11 +25,13 @@ final class OthersClaims {
     }
 
     private final Collection<Member> members;
+    private final List<PendingPeer> pending;
     private final List<Theirs> all = new ArrayList<>();
     private final List<Theirs> present = new ArrayList<>();
 
     /// @param members all other nodes
-    OthersClaims(OverlayNetwork network, Collection<Member> members) {
+    OthersClaims(OverlayNetwork network, Collection<Member> members, List<PendingPeer> pending) {
+        this.pending = pending;
         this.members = members;
         for (Member member : members) {
             for (Claim claim : member.record().content().claims()) {
@@ -61,10 +65,19 @@ final class OthersClaims {
 
     /// The prefixes in which we may claim no block. Dead nodes count, since they may come back.
     List<IpPrefix> taken() {
-        return all.stream()
-                .filter(theirs -> theirs.member.state().isListed())
-                .map(theirs -> theirs.claim.prefix())
+        Stream<IpPrefix> listed =
+                all.stream()
+                        .filter(theirs -> theirs.member.state().isListed())
+                        .map(theirs -> theirs.claim.prefix());
+        return Stream.concat(listed, pending.stream().flatMap(peer -> peer.claims().stream()))
                 .toList();
+    }
+
+    @Nullable PendingPeer pendingOwner(IpAddress address) {
+        return pending.stream()
+                .filter(peer -> peer.claims().stream().anyMatch(it -> it.contains(address)))
+                .findFirst()
+                .orElse(null);
     }
 
     /// The single addresses claimed, which may lie in another node's block.

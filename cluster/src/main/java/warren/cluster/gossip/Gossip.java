@@ -13,6 +13,7 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -208,7 +209,17 @@ public final class Gossip {
     /// Whether a node that proves only an older secret may get the newest.
     public boolean isMember(NodeId id) {
         MemberEntry entry = roster.get(id);
-        return entry != null && entry.state != MemberState.LEFT;
+        return entry == null
+                ? parts.secrets.vouched.containsKey(id)
+                : entry.state != MemberState.LEFT;
+    }
+
+    /// Sets the nodes that count as members in join exchanges although they have no record. Like
+    /// other members, they are dropped when this node adopts a secret from one that does not list
+    /// them.
+    public void vouchFor(Collection<IdentityKey> nodes) {
+        parts.secrets.vouched.clear();
+        nodes.forEach(node -> parts.secrets.vouched.put(node.id(), node));
     }
 
     /// The nodes that still use another secret although they had time to switch to this node's.

@@ -74,6 +74,9 @@ public final class Secrets {
     /// @param forGood whether the holders reject our secret too
     private record Declined(NodeRecord holder, long sinceNanos, boolean forGood) {}
 
+    /// See [Gossip#vouchFor].
+    final Map<NodeId, IdentityKey> vouched = new HashMap<>();
+
     private boolean telling;
 
     Secrets(
@@ -195,7 +198,7 @@ public final class Secrets {
         Set<IdentityKey> members = members();
         Set<NodeId> earlier = evictedBefore(theirs);
         Epochs.Choice choice = epochs.choose(theirs, members, list, earlier);
-        boolean stranger = roster.size() > 0 && !members.contains(joined.responder().identity());
+        boolean stranger = !isNewcomer() && !members.contains(joined.responder().identity());
         if (stranger && choice != Epochs.Choice.SAME) {
             return; // an evicted node, or one that an evicted node made up
         }
@@ -235,8 +238,12 @@ public final class Secrets {
         }
     }
 
+    private boolean isNewcomer() {
+        return roster.size() == 0 && vouched.isEmpty();
+    }
+
     private Set<IdentityKey> members() {
-        Set<IdentityKey> keys = new HashSet<>();
+        Set<IdentityKey> keys = new HashSet<>(vouched.values());
         roster.all().forEach(entry -> keys.add(entry.record.identity()));
         keys.add(self.record.identity());
         return keys;
@@ -245,8 +252,12 @@ public final class Secrets {
     /// Takes over the other's secrets, evictions and members. Nodes that are not on its list were
     /// evicted, or joined with a secret that has been replaced.
     private void takeOver(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
-        boolean newcomer = roster.size() == 0;
-        if (!isNewsToMembersAlone(joined.responder(), theirs, nowNanos)) {
+        boolean newcomer = isNewcomer();
+        // After a migration, lines that end in the same secret differ in length, and the other's
+        // list may lack members that it has not met yet.
+        boolean onlyHistory =
+                !vouched.isEmpty() && theirs.newest().secret().equals(epochs.newest().secret());
+        if (!onlyHistory && !isNewsToMembersAlone(joined.responder(), theirs, nowNanos)) {
             keepOnly(ids(joined.nodes()));
         }
         // A member believes only signed evictions. A newcomer has no members to lose.
@@ -269,6 +280,7 @@ public final class Secrets {
     }
 
     private void keepOnly(Set<NodeId> members) {
+        vouched.keySet().retainAll(members);
         for (MemberEntry entry : List.copyOf(roster.all())) {
             if (!members.contains(entry.id)) {
                 table.expel(entry.id);
@@ -306,6 +318,7 @@ public final class Secrets {
 
     private void expel(Eviction eviction) {
         boolean news = note(eviction);
+        vouched.remove(eviction.evicted());
         table.expel(eviction.evicted());
         if (news) {
             outbox.on(new GossipEvent.Evicted(eviction));

@@ -33,6 +33,9 @@ final class JoinLayout {
     static final int FIELD_CLUSTER_NAME = 4;
     static final int FIELD_EPOCHS = 5;
 
+    /// Empty; present if the overlay has no isolated networks.
+    static final int FIELD_FLAT = 6;
+
     /// Frame type, version, then an ephemeral key and the tag of an empty payload.
     static final int HANDSHAKE_LENGTH = 2 + 32 + 16;
 

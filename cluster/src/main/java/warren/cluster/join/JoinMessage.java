@@ -144,6 +144,9 @@ public sealed interface JoinMessage {
         epochs.forEach(epoch -> epoch.write(line));
         byte[] secrets = line.toBytes();
         out.field(JoinLayout.FIELD_EPOCHS, secrets);
+        if (cluster.network().flat()) {
+            out.field(JoinLayout.FIELD_FLAT, new byte[0]);
+        }
         Arrays.fill(secrets, (byte) 0);
         line.wipe();
         byte[] message = out.toBytes();
@@ -237,6 +240,7 @@ public sealed interface JoinMessage {
         private @Nullable ClusterDescriptor cluster;
         private String clusterName = "";
         private final List<Epoch> epochs = new ArrayList<>();
+        private boolean flat;
         private boolean failed;
 
         private Fields() {}
@@ -264,7 +268,7 @@ public sealed interface JoinMessage {
             ClusterDescriptor named =
                     new ClusterDescriptor(
                             cluster.id(), clusterName, cluster.network(), cluster.epoch());
-            return new Welcome(record, proof, named, epochs);
+            return new Welcome(record, proof, named.withFlatNetwork(flat), epochs);
         }
 
         private void take(int tag, WireReader in) {
@@ -277,6 +281,7 @@ public sealed interface JoinMessage {
                 case JoinLayout.FIELD_PROOF -> proof = in.take(IdentityKey.SIGNATURE_LENGTH);
                 case JoinLayout.FIELD_CLUSTER -> cluster = descriptor(in);
                 case JoinLayout.FIELD_EPOCHS -> readEpochs(in);
+                case JoinLayout.FIELD_FLAT -> flat = true;
                 case JoinLayout.FIELD_CLUSTER_NAME ->
                         clusterName = new String(in.take(Math.min(255, in.remaining())), UTF_8);
                 default -> {

@@ -5,4 +5,9 @@ package warren.cluster.node;
 ///
 /// @param name the cluster's name, for people
 /// @param epoch the number of the newest secret
-public record ClusterDescriptor(ClusterId id, String name, OverlayNetwork network, int epoch) {}
+public record ClusterDescriptor(ClusterId id, String name, OverlayNetwork network, int epoch) {
+    /// See [OverlayNetwork#flat].
+    public ClusterDescriptor withFlatNetwork(boolean flat) {
+        return new ClusterDescriptor(id, name, new OverlayNetwork(network.prefix(), flat), epoch);
+    }
+}

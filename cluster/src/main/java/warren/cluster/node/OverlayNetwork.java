@@ -13,7 +13,9 @@ import warren.net.IpPrefix;
 /// all nodes agree without a word.
 ///
 /// @param prefix an IPv4 prefix of length [#MIN_LENGTH] to [#MAX_LENGTH]
-public record OverlayNetwork(IpPrefix prefix) {
+/// @param flat whether nothing is set aside, as in clusters migrated from state format 1, whose
+///     containers may be anywhere in the prefix
+public record OverlayNetwork(IpPrefix prefix, boolean flat) {
     /// The largest private network is `10.0.0.0/8`.
     public static final int MIN_LENGTH = 8;
 
@@ -61,6 +63,10 @@ public record OverlayNetwork(IpPrefix prefix) {
         }
     }
 
+    public OverlayNetwork(IpPrefix prefix) {
+        this(prefix, false);
+    }
+
     /// Reads CIDR text strictly: host bits must be zero.
     ///
     /// @throws IllegalArgumentException with the text and what is wrong with it
@@ -81,9 +87,9 @@ public record OverlayNetwork(IpPrefix prefix) {
         return new ContainerNetwork(this, 0);
     }
 
-    /// Where the separate networks are: the last quarter. Null in a network too small for any.
+    /// Where the separate networks are: the last quarter. Null if flat, or too small for any.
     public @Nullable IpPrefix separate() {
-        if (prefix.length() > MAX_LENGTH - SEPARATE_BITS) {
+        if (flat || prefix.length() > MAX_LENGTH - SEPARATE_BITS) {
             return null;
         }
         long start = prefix.address().low() + prefix.size() / 4 * 3;
@@ -123,6 +129,11 @@ public record OverlayNetwork(IpPrefix prefix) {
 
     /// Which networks there are, for people.
     public String networks() {
+        if (flat) {
+            return prefix
+                    + " is the only network, because this cluster predates isolated networks;"
+                    + " docs/migration.md explains how to enable them";
+        }
         IpPrefix all = separate();
         return all == null
                 ? prefix + " is the only network; isolated networks need a /18 or larger"

@@ -203,19 +203,39 @@ public final class StateFiles {
         return file;
     }
 
+    /// The format in a file's header; 0 if it has no header.
+    public static int version(byte[] file) {
+        return file.length >= HEADER_LENGTH
+                        && Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
+                ? file[MAGIC.length + 1] & 0xff
+                : 0;
+    }
+
+    /// Looks only at the header, because a later format may have another checksum.
+    ///
+    /// @throws NewerFormatException if a later release wrote the file
+    public static void refuseNewer(byte[] file) {
+        if (version(file) > VERSION) {
+            throw new NewerFormatException(version(file), VERSION);
+        }
+    }
+
     public static WireReader open(int kind, byte[] file, String what) {
+        return open(kind, VERSION, file, what);
+    }
+
+    /// Checks the header and checksum of a file in the given format, and returns its body.
+    public static WireReader open(int kind, int version, byte[] file, String what) {
+        refuseNewer(file);
         int end = file.length - CHECKSUM_LENGTH;
         if (end < HEADER_LENGTH
                 || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
                 || file[MAGIC.length] != kind) {
             throw new IllegalArgumentException("this is no " + what + " of warren");
         }
-        if (file[MAGIC.length + 1] != VERSION) {
+        if (version(file) != version) {
             throw new IllegalArgumentException(
-                    "the "
-                            + what
-                            + " was written by another version of warren: format "
-                            + file[MAGIC.length + 1]);
+                    "the " + what + " has format " + version(file) + " instead of " + version);
         }
         byte[] checksum = Arrays.copyOfRange(file, end, file.length);
         if (!MessageDigest.isEqual(checksum, checksum(Arrays.copyOf(file, end)))) {

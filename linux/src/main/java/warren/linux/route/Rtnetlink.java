@@ -191,6 +191,18 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ESRCH);
     }
 
+    /// Deletes the first rule that has this priority and was added with this protocol.
+    @CanIgnoreReturnValue
+    public boolean ruleDelete(Family family, int priority, int protocol) throws IOException {
+        return delete(
+                "rule delete " + priority,
+                RtnetlinkConstants.RTM_DELRULE,
+                RuleCodec.query(family)
+                        .u32(RtnetlinkConstants.FRA_PRIORITY, priority)
+                        .u8(RtnetlinkConstants.FRA_PROTOCOL, protocol),
+                Errno.ENOENT);
+    }
+
     public List<Rule> rules(Family family) throws IOException {
         return list(
                 "rule", RtnetlinkConstants.RTM_GETRULE, RuleCodec.query(family), RuleCodec::decode);

@@ -77,6 +77,7 @@ public final class RtnetlinkConstants {
 
     static final int FRA_PRIORITY = 6;
     static final int FRA_TABLE = 15;
+    static final int FRA_PROTOCOL = 21;
 
     static final int NDA_DST = 1;
     static final int NDA_LLADDR = 2;

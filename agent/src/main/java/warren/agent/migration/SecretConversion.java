@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.migration;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.Identity;
+import warren.cluster.node.LabelledHash;
+import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Epochs;
+import warren.cluster.secret.Eviction;
+import warren.cluster.secret.Rotation;
+import warren.cluster.store.StateFiles;
+
+/// Restates format 1 secrets and evictions under the local node's signature, because the original
+/// signatures cover obsolete layouts. A peer that missed a rotation then catches up as usual.
+final class SecretConversion {
+    private SecretConversion() {}
+
+    /// @param secrets newest first
+    static StateFiles.SecretsFile convert(
+            List<ClusterSecret> secrets,
+            List<Format1.Evicted> evicted,
+            Identity self,
+            ClusterId cluster) {
+        List<Eviction> evictions =
+                evicted.stream()
+                        .sorted(Comparator.comparingInt(Format1.Evicted::lastSecret))
+                        .map(node -> Eviction.sign(node.id(), node.name(), self, cluster))
+                        .distinct()
+                        .toList();
+        // Every peer that is behind reads the newest rotation, so that one carries the evictions.
+        List<Eviction> latest =
+                evictions.reversed().stream()
+                        .filter(eviction -> !eviction.evicted().equals(self.id()))
+                        .limit(Rotation.MAX_EVICTED)
+                        .toList();
+        List<ClusterSecret> line = consecutive(secrets);
+        List<Epoch> epochs = new ArrayList<>();
+        for (int i = 0; i + 1 < line.size(); i++) {
+            Rotation rotation =
+                    Rotation.sign(
+                            line.get(i),
+                            line.get(i + 1),
+                            i == 0 ? latest : List.of(),
+                            self,
+                            cluster);
+            epochs.add(new Epoch(line.get(i), rotation));
+        }
+        epochs.add(new Epoch(line.getLast(), null));
+        return new StateFiles.SecretsFile(cluster, epochs, evictions);
+    }
+
+    /// Format 1 allowed gaps and repeats in the numbers. This keeps one secret per number, as far
+    /// back as a node does today, and fills gaps.
+    private static List<ClusterSecret> consecutive(List<ClusterSecret> secrets) {
+        List<ClusterSecret> line = new ArrayList<>(List.of(secrets.getFirst()));
+        for (ClusterSecret older : secrets) {
+            if (older.number() < line.getLast().number()
+                    && line.getFirst().number() - older.number() < Epochs.KEPT) {
+                while (line.getLast().number() - 1 > older.number()) {
+                    line.add(fillerBefore(line.getLast()));
+                }
+                line.add(older);
+            }
+        }
+        return line;
+    }
+
+    /// Only holders of the newer secret can compute it, and they all get the same.
+    private static ClusterSecret fillerBefore(ClusterSecret newer) {
+        return new ClusterSecret(
+                newer.number() - 1,
+                LabelledHash.of(ClusterSecret.LENGTH, "warren filler secret", newer.toBytes()));
+    }
+}

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Converts state format 1 to the current one; see `docs/migration.md`.
+@NullMarked
+package warren.agent.migration;
+
+import org.jspecify.annotations.NullMarked;
