@@ -119,12 +119,15 @@ portable_packages() {
 }
 
 package_tests() {
-    local suite packages=$root/systemtest/packages
+    local suite scenario packages=$root/systemtest/packages
     only_with_all step "building the packages" portable_packages || return
     only_with_all check "lintian and package size" "$packages" lintian
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
+    for scenario in fresh copied; do
+        only_with_all check "package life cycle, $scenario" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
+    done
 }
 
 # only_with_all step|check NAME COMMAND...
