@@ -183,6 +183,7 @@ install_and_await_tunnel() {
 
 remove_package() {
     in_web nft list tables | has warren_dns
+    systemctl stop peer # deleting /run/warren would detach its mount there
     dpkg --remove warren
     check_kernel_is_clean
     in_web nft list tables | not has warren
@@ -205,6 +206,7 @@ reinstall_package() {
     dpkg -i warren.deb
     systemctl is-enabled warren
     [[ -e /etc/cni/net.d/10-warren.conflist ]]
+    start_peer
     docker restart web
     check_container
     docker rm --force web
