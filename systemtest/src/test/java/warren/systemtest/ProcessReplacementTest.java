@@ -18,8 +18,7 @@ import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
 /// An upgraded agent replaces the tunnel and relay of the last release, under traffic. Nodes `a`
-/// and
-/// `b` are behind symmetric NATs, and `c` relays for them. The test prints each outage.
+/// and `b` are behind symmetric NATs, and `c` relays for them. The test prints each outage.
 @Tag("root")
 @Tag("long")
 final class ProcessReplacementTest {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param file unique, so that a process left waiting by an earlier agent never takes over
 public record Standby(Path file) {
-    private static final String VARIABLE = "WARREN_STANDBY";
+    public static final String VARIABLE = "WARREN_STANDBY";
     private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(2);

@@ -266,8 +266,7 @@ final class DockerPlugin {
     }
 
     /// Leaves the isolated networks, the last quarter, out of the default one. Docker refuses to
-    /// add
-    /// an address that one of the container's routes already covers.
+    /// add an address that one of the container's routes already covers.
     private static List<IpPrefix> ownPrefixes(ContainerNetwork network) {
         IpPrefix all = network.prefix();
         if (network.setAside() == null) {

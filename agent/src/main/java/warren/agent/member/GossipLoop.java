@@ -241,7 +241,9 @@ public final class GossipLoop {
     public boolean forget(NodeId id) throws IOException {
         return loop.call(
                 () -> {
-                    boolean done = gossip.forget(id, host.nanoTime()) || pending.forget(id);
+                    boolean done =
+                            gossip.forget(id, host.nanoTime())
+                                    || (!isMember(id) && pending.forget(id));
                     publishView();
                     return done;
                 },

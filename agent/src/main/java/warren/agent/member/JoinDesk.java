@@ -19,6 +19,7 @@ import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
+import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
@@ -137,10 +138,14 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
     @Override
     public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
         NodeRecord record = wanted.newcomer().record();
-        if (!gossip.pendingPeers().isEmpty()
-                && record.content().claims().isEmpty()
-                && !gossip.isMember(record.id())) {
+        // Every node that has been a member has claimed addresses.
+        boolean isNew = record.content().claims().isEmpty() && !gossip.isMember(record.id());
+        if (isNew && !gossip.pendingPeers().isEmpty()) {
             throw new IOException(MIGRATING);
+        }
+        if (isNew && node.cluster().network().flat() && !record.supports(Capability.NETWORKS)) {
+            throw new IOException(
+                    "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
         }
         gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(wanted.newcomer().record().id(), source);

@@ -92,7 +92,7 @@ public final class PendingPeerDialer {
             case WRONG_VERSION -> "still runs the old release: upgrade it";
             case WRONG_SECRET, OUTDATED ->
                     "does not accept this node's secrets: upgrade all other nodes, then see"
-                            + " docs/migration.md";
+                            + " /usr/share/doc/warren/migration.md";
             default -> "refused: " + e.getMessage();
         };
     }

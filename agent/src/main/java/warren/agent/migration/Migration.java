@@ -4,6 +4,7 @@ package warren.agent.migration;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +60,13 @@ public final class Migration {
     /// @throws IOException naming the file that is damaged or cannot be written; nothing is lost
     public static void run(NodeFiles files) throws IOException {
         byte[] records = files.directory().read(NodeFiles.RECORDS);
-        if (records == null || StateFiles.version(records) != Format1.VERSION) {
+        if (records == null) {
+            return;
+        }
+        if (StateFiles.version(records) != Format1.VERSION) {
+            if (StateFiles.version(records) > Format1.VERSION && isUnfinished(files.directory())) {
+                finish(files.directory());
+            }
             return;
         }
         files.refuseNewer();
@@ -72,14 +79,32 @@ public final class Migration {
         }
     }
 
+    private static boolean isUnfinished(StateDirectory directory) {
+        return Files.exists(directory.path(NodeFiles.MIGRATING));
+    }
+
+    private static void finish(StateDirectory directory) throws IOException {
+        directory.delete(NodeFiles.EVICTIONS);
+        directory.delete(NodeFiles.MIGRATING);
+    }
+
     private void readOriginals() throws IOException {
         StateDirectory backup = StateDirectory.open(directory.path(NodeFiles.BACKUP));
         for (String name : FILES) {
             byte[] file = directory.read(name);
+            if (file != null && StateFiles.version(file) > Format1.VERSION) {
+                // Outside a migration, the backup would undo later rotations and evictions.
+                if (!isUnfinished(directory)) {
+                    throw unusable(
+                            NodeFiles.RECORDS,
+                            "it has format 1, but "
+                                    + name
+                                    + " is already migrated and needs a later copy");
+                }
+                file = backup.read(name);
+            }
             if (file != null) {
-                byte[] saved =
-                        StateFiles.version(file) > Format1.VERSION ? backup.read(name) : null;
-                originals.put(name, saved == null ? file : saved);
+                originals.put(name, file);
             }
         }
         backup.letGo();
@@ -107,6 +132,7 @@ public final class Migration {
         checkUnchangedFormats();
 
         backUp();
+        directory.write(NodeFiles.MIGRATING, new byte[0]);
 
         directory.write(NodeFiles.IDENTITY, StateFiles.identity(self));
         directory.write(NodeFiles.SECRETS, StateFiles.secrets(secrets));
@@ -115,7 +141,7 @@ public final class Migration {
         }
         files.savePendingPeers(cluster.id(), peers(records, self, evicted));
         files.saveRecords(cluster, own, List.of());
-        directory.delete(NodeFiles.EVICTIONS);
+        finish(directory);
 
         LOG.log(Level.INFO, "state migrated backup={0}", directory.path(NodeFiles.BACKUP));
         if (evicted.stream().anyMatch(node -> node.lastSecret() >= held.getFirst().number())) {

@@ -23,19 +23,19 @@ public final class BuildStamp {
 
     private final String role;
     private final Path file;
-    private final String build;
+    private final ProcessStarter starter;
     private final Instance instance;
     private boolean current;
     private long failedNanos;
     private volatile @Nullable String problem;
 
-    /// @param build the agent's; if it is empty, no process is outdated
-    public BuildStamp(String role, Path file, String build, Instance instance) {
+    /// @param starter if it knows no build, no process is outdated
+    public BuildStamp(String role, Path file, ProcessStarter starter, Instance instance) {
         this.role = role;
         this.file = file;
-        this.build = build;
+        this.starter = starter;
         this.instance = instance;
-        this.current = build.isEmpty();
+        this.current = starter.build().isEmpty();
     }
 
     /// Whether the running process is outdated and no attempt to replace it has failed recently.
@@ -43,7 +43,9 @@ public final class BuildStamp {
         if (current || (problem != null && System.nanoTime() - failedNanos < RETRY.toNanos())) {
             return false;
         }
-        current = Files.exists(file) && Files.readString(file).equals(text());
+        current =
+                (Files.exists(file) && Files.readString(file).equals(text()))
+                        || starter.isUnitServing(role);
         return !current;
     }
 
@@ -77,6 +79,6 @@ public final class BuildStamp {
     }
 
     private String text() throws IOException {
-        return build + " " + instance.identify() + "\n";
+        return starter.build() + " " + instance.identify() + "\n";
     }
 }

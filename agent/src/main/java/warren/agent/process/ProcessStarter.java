@@ -42,6 +42,20 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
                 directory.resolve("log"));
     }
 
+    /// Whether this build's unit has started and is still running, whoever started it.
+    boolean isUnitServing(String role) throws IOException {
+        return usesUnits()
+                && UnitProcess.hasReportedAndRuns(Systemctl::run, UNIT_FILES, unit(role));
+    }
+
+    private boolean usesUnits() {
+        return "1".equals(environment.get("WARREN_SYSTEMD"));
+    }
+
+    private String unit(String role) {
+        return "warren-" + role + "@" + build();
+    }
+
     private DetachedProcess start(
             String role, List<String> arguments, Map<String, String> extra, Path log)
             throws IOException {
@@ -50,14 +64,14 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
         // At the process's own default level, its log would grow without limit.
         variables.put(LOG_LEVEL, environment.getOrDefault(LOG_LEVEL, "error"));
         variables.putAll(extra);
-        if (!"1".equals(environment.get("WARREN_SYSTEMD"))) {
+        if (!usesUnits()) {
             List<String> command = Stream.concat(launcher.stream(), arguments.stream()).toList();
             return DetachedProcess.start(
                     command, role, variables, ProcessBuilder.Redirect.to(log.toFile()));
         }
         variables.put(DetachedProcess.REPORT_VARIABLE, "1");
         variables.put("ARGUMENT", arguments.getLast());
-        String unit = "warren-" + role + "@" + build();
+        String unit = unit(role);
         return DetachedProcess.of(
                 unit, UnitProcess.start(Systemctl::run, UNIT_FILES, unit, variables));
     }

@@ -4,6 +4,7 @@ package warren.agent.process;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class RelaySupervisor {
                 new BuildStamp(
                         "relay",
                         directory.resolve("build"),
-                        starter.build(),
+                        starter,
                         () -> Long.toString(running().pid()));
     }
 
@@ -110,6 +111,6 @@ public final class RelaySupervisor {
 
     /// Why the relay is still outdated; null if it is not.
     public @Nullable String problem() {
-        return stamp.problem();
+        return Files.exists(directory.resolve("members")) ? stamp.problem() : null;
     }
 }

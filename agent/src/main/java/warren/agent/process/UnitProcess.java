@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import warren.tunnel.Standby;
 
 /// The main process of one of our systemd units, as if it were a child. The unit reads its
 /// environment from `UNIT.env` and writes its standard output to `UNIT.out`.
@@ -43,18 +45,40 @@ final class UnitProcess extends Process {
     static UnitProcess start(
             Systemctl systemctl, Path directory, String unit, Map<String, String> variables)
             throws IOException {
+        Files.createDirectories(directory);
+        Path environment = directory.resolve(unit + ".env");
+        writeEnvironment(environment, variables);
+        Path output = directory.resolve(unit + ".out");
+        Files.deleteIfExists(output); // an earlier process may still have it open
+        Files.createFile(output);
+        systemctl.call("restart", unit + ".service");
+        // If an administrator restarts the unit, there is no predecessor to wait for.
+        Map<String, String> lasting = new TreeMap<>(variables);
+        lasting.remove(Standby.VARIABLE);
+        writeEnvironment(environment, lasting);
+        return new UnitProcess(systemctl, unit + ".service", output);
+    }
+
+    private static void writeEnvironment(Path file, Map<String, String> variables)
+            throws IOException {
         StringBuilder lines = new StringBuilder();
         variables.forEach(
                 (name, value) ->
                         lines.append(
                                 name + "=\"" + value.replaceAll("[\"\\\\`$]", "\\\\$0") + "\"\n"));
-        Files.createDirectories(directory);
-        Files.writeString(directory.resolve(unit + ".env"), lines);
+        Files.writeString(file, lines);
+    }
+
+    /// A process that reports a failure exits, so one that has reported and runs is serving.
+    static boolean hasReportedAndRuns(Systemctl systemctl, Path directory, String unit)
+            throws IOException {
         Path output = directory.resolve(unit + ".out");
-        Files.deleteIfExists(output); // an earlier process may still have it open
-        Files.createFile(output);
-        systemctl.call("restart", unit + ".service");
-        return new UnitProcess(systemctl, unit + ".service", output);
+        return Files.exists(output)
+                && Files.size(output) > 0
+                && !systemctl
+                        .call("show", "--property=MainPID", unit + ".service")
+                        .strip()
+                        .equals("MainPID=0");
     }
 
     private Properties show() throws IOException {

@@ -56,6 +56,9 @@ import warren.net.PublicKey;
 public final class NodeFiles {
     public static final String BACKUP = "format-1";
 
+    /// Exists while the migration replaces files.
+    public static final String MIGRATING = "migrating";
+
     /// Exists only in format 1.
     public static final String EVICTIONS = "evictions";
 
@@ -271,6 +274,7 @@ public final class NodeFiles {
                         CNI,
                         PENDING_PEERS,
                         FLAT_OVERLAY,
+                        MIGRATING,
                         EVICTIONS)) {
             directory.delete(file);
         }

@@ -11,8 +11,7 @@ import warren.net.PeerConfig;
 import warren.net.PeerState;
 
 /// Gives a new WireGuard device the key, port and peers of the one that it replaces. Sessions
-/// cannot
-/// be copied, so it starts a handshake with each peer that had one.
+/// cannot be copied, so it starts a handshake with each peer that had one.
 final class DeviceTransfer {
     /// Seconds, until the first pass says otherwise. The first keepalive leaves at once.
     private static final int WAKING_KEEPALIVE = 25;

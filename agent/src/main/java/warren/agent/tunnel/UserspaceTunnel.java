@@ -74,7 +74,7 @@ public final class UserspaceTunnel implements Tunnel {
                 new BuildStamp(
                         "tunnel",
                         errors.resolveSibling("tunnel.build"),
-                        processes.build(),
+                        processes,
                         this::socketIdentity);
     }
 

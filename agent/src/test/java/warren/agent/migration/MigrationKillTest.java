@@ -15,8 +15,7 @@ import warren.agent.store.StateDirectory;
 import warren.agent.store.StateSamples;
 
 /// Has strace send SIGKILL at each `fsync` of a migration in turn. There is one before and one
-/// after
-/// every rename, so this visits each state that the directory passes through.
+/// after every rename, so this visits each state that the directory passes through.
 @Tag("long")
 final class MigrationKillTest {
     private static final int KILLED = 128 + 9;
@@ -41,7 +40,7 @@ final class MigrationKillTest {
             Migration.run(files);
 
             Map<String, String> result = StateSamples.contents(state);
-            result.remove("evictions"); // unused after the commit, and deleted only then
+
             assertEquals(StateSamples.contents(reference), result, "step " + step);
         } while (exit == KILLED);
         assertEquals(0, exit);

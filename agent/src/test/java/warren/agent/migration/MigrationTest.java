@@ -57,6 +57,7 @@ final class MigrationTest {
                 "format-1/identity",
                 "format-1/evictions",
                 "format-1/records",
+                "migrating",
                 "identity",
                 "secrets",
                 "addresses",
@@ -134,6 +135,21 @@ final class MigrationTest {
         assertEquals(old.getFirst(), line.newest().secret());
         assertEquals(length, line.held().size());
         assertEquals(kept, line.secrets().stream().filter(old::contains).count());
+    }
+
+    @Test
+    void restoringOnlyTheOldRecordsDoesNotUndoLaterChanges() throws IOException {
+        NodeFiles files = StateSamples.copy(SAMPLE, directory);
+        Migration.run(files);
+        Files.write(
+                directory.resolve("records"),
+                Files.readAllBytes(directory.resolve("format-1/records")));
+        Map<String, String> before = StateSamples.contents(directory);
+
+        IOException e = assertThrows(IOException.class, () -> Migration.run(files));
+
+        assertTrue(e.getMessage().contains("is already migrated"), e.getMessage());
+        assertEquals(before, StateSamples.contents(directory));
     }
 
     private static String mode(Path file) throws IOException {

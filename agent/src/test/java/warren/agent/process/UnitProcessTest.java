@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.tunnel.DetachedProcess;
+import warren.tunnel.Standby;
 
 class UnitProcessTest {
     @TempDir Path directory;
@@ -28,12 +29,15 @@ class UnitProcessTest {
                         _ -> "MainPID=" + ProcessHandle.current().pid(),
                         directory,
                         "u@1",
-                        Map.of("A", "x \"$y\"\\"));
+                        Map.of(Standby.VARIABLE, "/once", "A", "x \"$y\"\\"));
         assertEquals("A=\"x \\\"\\$y\\\"\\\\\"\n", Files.readString(directory.resolve("u@1.env")));
         DetachedProcess process = DetachedProcess.of("u", unit);
         assertFalse(process.awaitReady(Duration.ofMillis(50)));
+        assertFalse(UnitProcess.hasReportedAndRuns(_ -> "MainPID=7\n", directory, "u@1"));
         Files.writeString(directory.resolve("u@1.out"), "ready\n");
         assertTrue(process.awaitReady(Duration.ofMinutes(1)));
+        assertTrue(UnitProcess.hasReportedAndRuns(_ -> "MainPID=7\n", directory, "u@1"));
+        assertFalse(UnitProcess.hasReportedAndRuns(_ -> "MainPID=0\n", directory, "u@1"));
     }
 
     @ParameterizedTest

@@ -483,8 +483,7 @@ public final class AddressPlan {
     }
 
     /// Why the record has no room for a claim like `prefix`; null if it has. The first claim is
-    /// never
-    /// refused, because the node itself needs an address.
+    /// never refused, because the node itself needs an address.
     private Allocation.@Nullable Refused recordFull(IpPrefix prefix, OthersClaims others) {
         if (claims.size() >= NodeContent.MAX_CLAIMS) {
             return tooMany();

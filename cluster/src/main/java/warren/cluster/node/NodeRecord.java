@@ -53,8 +53,7 @@ public final class NodeRecord implements ParsedRecord {
     }
 
     /// Signs `content` with these capabilities. A full record omits the release version, and then
-    /// the
-    /// capabilities, so that its node still starts after an upgrade.
+    /// the capabilities, so that its node still starts after an upgrade.
     public static NodeRecord sign(
             NodeContent content,
             Set<Capability> capabilities,

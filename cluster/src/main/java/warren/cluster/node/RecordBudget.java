@@ -23,8 +23,7 @@ public final class RecordBudget {
     private RecordBudget() {}
 
     /// How many bytes too long the record would be; 0 if it fits. Reserves room for secret
-    /// rotations,
-    /// the version, the capabilities and a first address block.
+    /// rotations, the version, the capabilities and a first address block.
     public static int excess(NodeContent content) {
         NodeContent grown = content.withEpochs(Collections.nCopies(NodeContent.MAX_EPOCHS, 0));
         if (grown.claims().isEmpty()) {
@@ -42,8 +41,8 @@ public final class RecordBudget {
     }
 
     /// As much of `wanted` as fits. Gives up relays first, then all endpoints but the first, then
-    /// the
-    /// newest claims. Secret tags and trusted subnets always stay: both ends must agree on them.
+    /// the newest claims. Secret tags and trusted subnets always stay: both ends must agree on
+    /// them.
     public static NodeContent trim(NodeContent wanted) {
         NodeContent content = wanted.withRelays(List.of());
         while (!fits(content) && content.endpoints().size() > 1) {
