@@ -17,7 +17,8 @@ install_command() {
         *) echo "$install_usage" >&2 && exit 2 ;;
     esac
     is_root || die "installing needs root: sudo ./warren install"
-    if [[ ! -e /usr/lib/warren/installed-files ]]; then # a tarball installation stays one
+    # A tarball installation stays one, unless a package has replaced it.
+    if [[ ! -e /usr/lib/warren/installed-files ]] || { dpkg-query -S /usr/lib/warren/bin/warren || rpm -q warren; } &>/dev/null; then
         case $(package_manager) in
             apt-get) format=deb ;;
             dnf) format=rpm ;;

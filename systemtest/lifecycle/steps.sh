@@ -5,7 +5,7 @@
 
 scenario_fresh() {
     if [[ ! -e /srv/rebooted ]]; then
-        steps create_network install_package init_cluster join_peer check_units run_container use_cni \
+        steps create_network install_package init_cluster join_peer check_units break_agent run_container use_cni \
             upgrade_with_kernel_tunnel activate_by_socket run_network_managers reboot_guest
     else
         steps resume_after_reboot replace_userspace_tunnel remove_package reinstall_package purge_package
@@ -75,6 +75,16 @@ check_units() {
     journalctl -t warren --output=cat PRIORITY=6 | has '^INFO .*agent ready'
     not warren teardown
     reaches_remote
+}
+
+# Docker contacts every plugin socket, and must not hang on that of an agent that cannot start.
+break_agent() {
+    echo 'typo = 1' >>/etc/warren/agent.conf
+    not systemctl restart warren
+    # shellcheck disable=SC2016 # Perl's variable
+    timeout 60 perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift) or die; <$s>' /run/docker/plugins/warren.sock
+    sed -i '/^typo/d' /etc/warren/agent.conf
+    systemctl restart warren
 }
 
 run_container() {
@@ -213,7 +223,7 @@ reinstall_package() {
 }
 
 purge_package() {
-    journalctl --quiet -t warren -t warren-tunnel -t warren-relay --priority=err | empty
+    journalctl --quiet -t warren -t warren-tunnel -t warren-relay --priority=err | sed /typo/d | empty
     systemctl stop peer
     dpkg --purge warren
     check_kernel_is_clean
