@@ -91,7 +91,10 @@ public final class Agent {
         Logs.configure(false);
         AgentConfig config = AgentConfig.standard(); // links are found by alias, not by name
         Path run = privateDirectory(config.runDirectory());
-        try (AgentLock _ = AgentLock.take(run.resolve(ControlClient.LOCK))) {
+        try (AgentLock _ =
+                AgentLock.take(
+                        run.resolve(ControlClient.LOCK),
+                        "stop the agent first (`systemctl stop warren-docker.socket warren`); it is running")) {
             Teardown.run(
                     new LinuxHost(KernelTunnel.open(config.interfaceName())),
                     config,

@@ -96,7 +96,7 @@ final class AgentClient {
                 new RefusedException(
                         new Problem(
                                 "the agent is not running (cannot connect to " + socket + ")",
-                                "start it with `systemctl start warren` or `warren agent`"));
+                                "check `journalctl -u warren` for a startup error, and start it with `systemctl start warren` or `warren agent`"));
         refused.addSuppressed(cause);
         return refused;
     }

@@ -79,7 +79,7 @@ public interface Host extends InstantSource {
     /// @return whether it does so already
     boolean relay(Path directory) throws IOException;
 
-    /// Why the tunnel or relay still runs an earlier build, one sentence each. Any thread.
+    /// Why the agent, tunnel or relay still runs an earlier build, one sentence each. Any thread.
     default List<String> outdatedProcesses() {
         return List.of();
     }

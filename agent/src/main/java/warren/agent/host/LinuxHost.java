@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -189,10 +190,17 @@ public final class LinuxHost implements Host {
     @Override
     public List<String> outdatedProcesses() {
         RelaySupervisor supervisor = relay;
-        return Stream.concat(
-                        Stream.ofNullable(tunnel().replacementProblem()),
-                        Stream.ofNullable(supervisor == null ? null : supervisor.problem()))
-                .toList();
+        String launcher = System.getenv(Launcher.VARIABLE);
+        List<String> problems = new ArrayList<>();
+        if (launcher != null) {
+            Stream.ofNullable(new ProcessStarter(List.of(launcher), System.getenv()).agentProblem())
+                    .forEach(problems::add);
+        }
+        Stream.ofNullable(tunnel().replacementProblem()).forEach(problems::add);
+        if (supervisor != null) {
+            Stream.ofNullable(supervisor.problem()).forEach(problems::add);
+        }
+        return problems;
     }
 
     @Override

@@ -2,11 +2,13 @@
 package warren.agent.process;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.tunnel.DetachedProcess;
 
 /// Starts a tunnel or relay: in its own unit if the agent runs in the packaged systemd service, and
@@ -26,6 +28,18 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
     /// Identifies the installed code and runtime; empty if the launcher script did not start us.
     public String build() {
         return environment.getOrDefault("WARREN_BUILD", "");
+    }
+
+    /// Null unless the installation was upgraded without restarting this agent.
+    public @Nullable String agentProblem() {
+        try {
+            Path file = Path.of(launcher.getFirst()).resolveSibling("../build");
+            return build().isEmpty() || Files.readString(file).strip().equals(build())
+                    ? null
+                    : "another build of Warren has been installed since the agent started; restart the agent";
+        } catch (IOException _) {
+            return null; // it is being replaced right now
+        }
     }
 
     /// @param log takes a child's error output; a unit logs to the journal

@@ -24,13 +24,17 @@ public final class AgentLock implements AutoCloseable {
     ///
     /// @throws IOException naming the process that holds it
     public static AgentLock take(Path file) throws IOException {
+        return take(file, "another agent runs on this node");
+    }
+
+    /// @param refusal how the error message begins if the lock is held
+    public static AgentLock take(Path file, String refusal) throws IOException {
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             FileLock lock = channel.tryLock();
             if (lock == null) {
-                throw new IOException(
-                        "another agent runs on this node, as process " + holder(file));
+                throw new IOException(refusal + ", as process " + holder(file));
             }
             channel.truncate(0);
             String pid = Long.toString(ProcessHandle.current().pid());
