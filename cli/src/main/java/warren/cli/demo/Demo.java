@@ -257,6 +257,9 @@ final class Demo {
                 "%6d  IP packets from UDP 51820 to UDP 51820 in WireGuard's form: %d handshake, %d data",
                 evidence.wireguard(), evidence.wireguardHandshakes(), evidence.wireguardData());
         tell.line("%6d  probes of the path between the nodes, no data", evidence.probes());
+        if (evidence.reconnects() > 0) {
+            tell.line("%6d  TCP packets of nodes reconnecting, encrypted", evidence.reconnects());
+        }
         tell.line("%6d  IP packets of any other kind", evidence.otherIp());
         tell.line("%6d  ARP frames: who has which address on the LAN, no data", evidence.arp());
         tell.line("%6d  frames of any other kind", evidence.otherFrames());

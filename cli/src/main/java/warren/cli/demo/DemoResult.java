@@ -103,6 +103,7 @@ final class DemoResult {
                 .put("wireguardHandshakes", evidence.wireguardHandshakes())
                 .put("wireguardData", evidence.wireguardData())
                 .put("probes", evidence.probes())
+                .put("reconnects", evidence.reconnects())
                 .put("otherIp", evidence.otherIp())
                 .put("arp", evidence.arp())
                 .put("otherFrames", evidence.otherFrames())

@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
 /// @param wireguardHandshakes WireGuard's messages of the types 1 to 3 (whitepaper, section 5.4)
 /// @param wireguardData those of type 4, which carry packets
 /// @param probes what the agents measure paths with, on the same ports
+/// @param reconnects packets of the encrypted join exchange, which a node repeats when an
+/// overloaded
+///     peer seems lost
 /// @param marked frames in which the marker can be read: it is in each once
 /// @param dropped packets that the kernel dropped before tcpdump could read them
 record Evidence(
@@ -24,6 +27,7 @@ record Evidence(
         int wireguardHandshakes,
         int wireguardData,
         int probes,
+        int reconnects,
         int arp,
         int marked,
         int dropped) {
@@ -47,6 +51,7 @@ record Evidence(
                 handshakes,
                 count(capture, BETWEEN_TUNNELS + (4 << 24)),
                 count(capture, BETWEEN_TUNNELS + PROBE),
+                count(capture, "tcp port 51821"),
                 count(capture, "arp"),
                 (int) Pattern.compile(marker, Pattern.LITERAL).matcher(bytes).results().count(),
                 dropped);
@@ -62,7 +67,7 @@ record Evidence(
     }
 
     int otherIp() {
-        return ip - wireguard() - probes;
+        return ip - wireguard() - probes - reconnects;
     }
 
     int otherFrames() {

@@ -53,6 +53,15 @@ final class EvidenceTest {
     }
 
     @Test
+    void onlyTcpOnTheJoinPortIsAReconnect() throws Exception {
+        byte[] tcp = Frames.udp(40000, 51821, new byte[20]);
+        tcp[14 + 9] = 6;
+        Evidence evidence = in(tcp, Frames.udp(40000, 51821, new byte[20]));
+        assertEquals(1, evidence.reconnects());
+        assertEquals(1, evidence.otherIp());
+    }
+
+    @Test
     void aPacketIsWireguardOnlyWithBothPortsAndTheRightForm() throws Exception {
         byte[] fragment = Frames.udp(51820, 51820, Frames.wireguard(4));
         fragment[14 + 7] = 1;
