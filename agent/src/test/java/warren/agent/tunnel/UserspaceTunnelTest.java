@@ -25,6 +25,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.process.ProcessStarter;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
+import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.net.DeviceConfig;
 
@@ -45,7 +46,11 @@ class UserspaceTunnelTest extends TunnelContract {
     @BeforeAll
     static void makeNamespace() throws IOException {
         Files.createDirectories(NAMESPACE.getParent());
-        NetworkNamespace.create(NAMESPACE).close();
+        try (NetworkNamespace namespace = NetworkNamespace.create(NAMESPACE);
+                Rtnetlink rtnetlink = Rtnetlink.open(namespace)) {
+            // A replacement warms up over loopback.
+            rtnetlink.linkSet(rtnetlink.link("lo").index(), LinkSettings.NONE.withUp(true));
+        }
         Files.writeString(
                 script(),
                 "#!/bin/sh\nexport WARREN_LAUNCHER="

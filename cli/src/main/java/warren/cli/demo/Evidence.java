@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
 /// @param wireguardData those of type 4, which carry packets
 /// @param probes what the agents measure paths with, on the same ports
 /// @param reconnects packets of the encrypted join exchange, which a node repeats when an
-/// overloaded
-///     peer seems lost
+///     overloaded peer seems lost
 /// @param marked frames in which the marker can be read: it is in each once
 /// @param dropped packets that the kernel dropped before tcpdump could read them
 record Evidence(
