@@ -243,7 +243,7 @@ public final class GossipLoop {
                 () -> {
                     boolean done =
                             gossip.forget(id, host.nanoTime())
-                                    || (!isMember(id) && pending.forget(id));
+                                    || (gossip.member(id) == null && pending.forget(id));
                     publishView();
                     return done;
                 },
