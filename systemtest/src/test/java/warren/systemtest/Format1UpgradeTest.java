@@ -14,6 +14,7 @@ import warren.control.ControlClient;
 import warren.control.LeaveRequest;
 import warren.control.NodeRef;
 import warren.control.Status;
+import warren.lab.Fixtures;
 import warren.lab.WarrenNode;
 
 /// Upgrades running nodes of commit 4000774, whose state format and wire protocol are obsolete.
@@ -59,6 +60,15 @@ final class Format1UpgradeTest {
         a.await("it has the next secret", agent -> agent.secret().epoch() == 4);
         b.ask(agent -> agent.leave(new LeaveRequest(true)));
         assertEquals("", b.machine().sh("find /var/lib/warren -mindepth 1 ! -name 'handshake-*'"));
+
+        // That release would treat the last quarter of the overlay as isolated.
+        b.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION);
+        b.upgrade(Fixtures.path("old-release", "3e15212"));
+        String token = a.warren("token").orFail().out();
+        assertEquals(1, b.warrenReading(token, "join", "-").exit());
+        assertTrue(a.log().contains("needs Warren 0.1.0"), a::log);
+        b.upgrade(Dist.launcher());
+        b.warrenReading(token, "join", "-").orFail();
     }
 
     private void assertRejoined(WarrenNode node) {
