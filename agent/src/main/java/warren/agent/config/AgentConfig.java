@@ -29,7 +29,7 @@ import warren.tunnel.relay.RelayOptions;
 /// @param relayMbit the most this node forwards for others, in 10⁶ bits a second; 0 to refuse
 ///     (`relay`)
 /// @param served ports, TCP and UDP, that containers reach at the node's own address (`serve`)
-/// @param services the settings for DNS and Docker
+/// @param services the settings for DNS, Docker and key rotation
 public record AgentConfig(
         Path stateDirectory,
         Path runDirectory,
@@ -54,7 +54,7 @@ public record AgentConfig(
         served = List.copyOf(served);
     }
 
-    /// With the default settings for DNS and Docker.
+    /// With the default settings for DNS, Docker and key rotation.
     public AgentConfig(
             Path stateDirectory,
             Path runDirectory,
@@ -167,10 +167,13 @@ public record AgentConfig(
             case "serve" -> withServed(value);
             case "dns-ipv6" -> withServices(services.withDnsIpv6(value));
             case "docker-socket" -> withServices(services.withDockerSocket(value));
+            case "key-rotation" -> withServices(services.withKeyRotation(value));
+            case "secret-rotation" -> withServices(services.withSecretRotation(value));
             default ->
                     throw new IllegalArgumentException(
                             "valid settings are interface, port, join-port, trust, tunnel, relay,"
-                                    + " serve, dns-ipv6 and docker-socket");
+                                    + " serve, dns-ipv6, docker-socket, key-rotation and"
+                                    + " secret-rotation");
         };
     }
 

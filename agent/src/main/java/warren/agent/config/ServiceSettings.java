@@ -2,21 +2,34 @@
 package warren.agent.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import warren.control.Durations;
 
-/// Settings for the services around the tunnel: DNS and Docker. Immutable.
+/// Settings for the services around the tunnel: DNS, Docker and key rotation. Immutable.
 ///
 /// Not a record, so that adding a setting changes no public constructor.
 public final class ServiceSettings {
 
     private static final String DNS_IPV6 = "dns-ipv6";
     private static final String DOCKER_SOCKET = "docker-socket";
+    private static final String KEY_ROTATION = "key-rotation";
+    private static final String SECRET_ROTATION = "secret-rotation";
+    private static final String OFF = "off";
 
     public static final ServiceSettings DEFAULTS =
-            new ServiceSettings(Map.of(DNS_IPV6, Ipv6Answers.AUTO));
+            new ServiceSettings(
+                    Map.of(
+                            DNS_IPV6,
+                            Ipv6Answers.AUTO,
+                            KEY_ROTATION,
+                            Duration.ofDays(30),
+                            SECRET_ROTATION,
+                            OFF));
 
     private final Map<String, Object> values;
 
@@ -31,6 +44,24 @@ public final class ServiceSettings {
     /// Docker's API socket; null if the configuration does not name one.
     public @Nullable Path dockerSocket() {
         return (Path) values.get(DOCKER_SOCKET);
+    }
+
+    /// How often this node replaces its WireGuard key; empty if only on request.
+    public Optional<Duration> keyRotation() {
+        return interval(KEY_ROTATION);
+    }
+
+    /// The age at which this node replaces the cluster secret; empty if only on request.
+    public Optional<Duration> secretRotation() {
+        return interval(SECRET_ROTATION);
+    }
+
+    ServiceSettings withKeyRotation(String value) {
+        return withInterval(KEY_ROTATION, value);
+    }
+
+    ServiceSettings withSecretRotation(String value) {
+        return withInterval(SECRET_ROTATION, value);
     }
 
     ServiceSettings withDnsIpv6(String value) {
@@ -51,6 +82,26 @@ public final class ServiceSettings {
                     "expected the absolute path of a Unix socket, such as /run/docker.sock");
         }
         return with(DOCKER_SOCKET, Path.of(path));
+    }
+
+    private Optional<Duration> interval(String name) {
+        return values.get(name) instanceof Duration value ? Optional.of(value) : Optional.empty();
+    }
+
+    private ServiceSettings withInterval(String name, String value) {
+        if (value.equals(OFF)) {
+            return with(name, OFF);
+        }
+        Duration interval;
+        try {
+            interval = Durations.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ", or off", e);
+        }
+        if (interval.toMinutes() < 1) {
+            throw new IllegalArgumentException("expected at least 1m, or off");
+        }
+        return with(name, interval);
     }
 
     private ServiceSettings with(String name, Object value) {

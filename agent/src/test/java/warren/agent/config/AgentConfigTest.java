@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AgentConfigTest {
@@ -61,6 +63,23 @@ class AgentConfigTest {
     }
 
     @Test
+    void rotationIntervalsAreAtLeastAMinuteOrOff() throws IOException {
+        assertEquals(Optional.of(Duration.ofDays(30)), ServiceSettings.DEFAULTS.keyRotation());
+        assertEquals(Optional.empty(), ServiceSettings.DEFAULTS.secretRotation());
+        ServiceSettings settings =
+                AgentConfig.parse("f", List.of("key-rotation = off", "secret-rotation = 60s"))
+                        .services();
+        assertEquals(Optional.empty(), settings.keyRotation());
+        assertEquals(Optional.of(Duration.ofMinutes(1)), settings.secretRotation());
+        for (String line : List.of("key-rotation = 59s", "secret-rotation = 59s")) {
+            var e = assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of(line)));
+            assertEquals(
+                    "f: invalid settings: line 1: " + line + " (expected at least 1m, or off)",
+                    e.getMessage());
+        }
+    }
+
+    @Test
     void reportsAllErrorsAtOnce() {
         IOException e =
                 assertThrows(
@@ -82,7 +101,8 @@ class AgentConfigTest {
                         + " interface = a/b, line 4: interface = far-too-long-a-name, line 5:"
                         + " tunnel = vxlan, line 6: trust = 10.0.0.0/8 (10.0.0.0/8 is wider"
                         + " than a /16), line 7: colour = red (valid settings are interface,"
-                        + " port, join-port, trust, tunnel, relay, serve, dns-ipv6 and docker-socket), line 8: nonsense",
+                        + " port, join-port, trust, tunnel, relay, serve, dns-ipv6, docker-socket, key-rotation and"
+                        + " secret-rotation), line 8: nonsense",
                 e.getMessage());
     }
 }
