@@ -106,6 +106,7 @@ final class NodeParts {
                 new TunnelStep(
                         host.tunnel(),
                         kernel,
+                        node.cluster().id(),
                         node.tunnelKey(),
                         config.tunnelPort(),
                         new TunnelKeys(node.identity(), node.secrets().getFirst()),

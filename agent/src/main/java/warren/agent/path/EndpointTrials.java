@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
-import warren.net.PublicKey;
 
 /// Chooses at which endpoint the tunnel tries a peer. Confined to the reconcile loop; remembers
 /// which it tried last, and when.
@@ -37,11 +37,11 @@ public final class EndpointTrials {
     /// Where a peer was when its last handshake was new.
     private record Heard(Endpoint endpoint, Instant handshake) {}
 
-    private final Map<PublicKey, Attempt> attempts = new HashMap<>();
-    private final Map<PublicKey, Heard> heard = new HashMap<>();
+    private final Map<NodeId, Attempt> attempts = new HashMap<>();
+    private final Map<NodeId, Heard> heard = new HashMap<>();
     private final Predicate<IpAddress> inside;
-    private Predicate<PublicKey> silent = _ -> false;
-    private Function<PublicKey, @Nullable Endpoint> answering = _ -> null;
+    private Predicate<NodeId> silent = _ -> false;
+    private Function<NodeId, @Nullable Endpoint> answering = _ -> null;
     private boolean trying;
     private boolean moved;
 
@@ -58,18 +58,18 @@ public final class EndpointTrials {
 
     /// Says which peers do not answer any more, however young their last handshake is: they may
     /// have moved.
-    public void distrust(Predicate<PublicKey> peers) {
+    public void distrust(Predicate<NodeId> peers) {
         silent = peers;
     }
 
     /// Says at which endpoint a peer has just answered, or will be reached by a relay: that is set
     /// whatever was tried before.
-    public void prefer(Function<PublicKey, @Nullable Endpoint> endpoints) {
+    public void prefer(Function<NodeId, @Nullable Endpoint> endpoints) {
         answering = endpoints;
     }
 
     /// Starts a look at all peers, and forgets the others.
-    public void begin(Set<PublicKey> peers) {
+    public void begin(Set<NodeId> peers) {
         attempts.keySet().retainAll(peers);
         heard.keySet().retainAll(peers);
         trying = false;
@@ -82,25 +82,25 @@ public final class EndpointTrials {
     }
 
     /// The address of the peer at its last fresh handshake; null if there was none.
-    @Nullable IpAddress provedAt(PublicKey peer) {
+    @Nullable IpAddress provedAt(NodeId peer) {
         Heard last = heard.get(peer);
         return last == null ? null : last.endpoint().address();
     }
 
     /// Whether the peer had a session until its device was made anew. It goes on with that, and
     /// notices only after 15 s: something has to be sent to it at once.
-    public boolean isAwaited(PublicKey peer, Instant now) {
+    public boolean isAwaited(NodeId peer, Instant now) {
         return lastHeard(peer, now) != null;
     }
 
-    private @Nullable Endpoint lastHeard(PublicKey peer, Instant now) {
+    private @Nullable Endpoint lastHeard(NodeId peer, Instant now) {
         Heard last = heard.get(peer);
         return last != null && PeerState.isFresh(last.handshake(), now) ? last.endpoint() : null;
     }
 
     /// The first endpoint of a peer that the device does not have: where it was last heard, or the
     /// best candidate; null where nothing is known.
-    public @Nullable Endpoint first(PublicKey peer, List<Endpoint> candidates, Instant now) {
+    public @Nullable Endpoint first(NodeId peer, List<Endpoint> candidates, Instant now) {
         Endpoint last = lastHeard(peer, now);
         if (last != null) {
             trying |= !candidates.isEmpty() && hasChoice(candidates, last);
@@ -114,32 +114,51 @@ public final class EndpointTrials {
     }
 
     /// The endpoint to set now, or null to leave the peer's own alone.
-    public @Nullable Endpoint next(PeerState state, List<Endpoint> candidates, Instant now) {
-        hear(state, now);
-        Endpoint next = answering.apply(state.publicKey());
+    public @Nullable Endpoint next(
+            NodeId peer, PeerState state, List<Endpoint> candidates, Instant now) {
+        hear(peer, state, now);
+        Endpoint next = answering.apply(peer);
         if (next == null && !candidates.isEmpty()) {
-            next = choose(state, candidates, now);
+            next = choose(peer, state, candidates, now);
         }
-        return next == null
-                ? null
-                : tried(state.publicKey(), next, candidates, now, state.txBytes());
+        return next == null ? null : tried(peer, next, candidates, now, state.txBytes());
+    }
+
+    /// The endpoint for a peer's new key. It stays the same unless a change is due anyway, and a
+    /// running trial continues.
+    ///
+    /// @param former the peer's state under its previous key
+    public @Nullable Endpoint afterKeyChange(
+            NodeId peer, PeerState former, List<Endpoint> candidates, Instant now) {
+        Endpoint next = next(peer, former, candidates, now);
+        Attempt last = attempts.get(peer);
+        if (last != null) { // the device counts from zero for the new key
+            tried(
+                    peer,
+                    last.endpoint(),
+                    last.candidates(),
+                    last.since(),
+                    last.sentBytes() - former.txBytes());
+        }
+        Endpoint current = former.endpoint();
+        return next != null || current == null ? next : current.withoutSource();
     }
 
     /// Remembers where the peer is.
-    public void hear(PeerState state, Instant now) {
+    public void hear(NodeId peer, PeerState state, Instant now) {
         Endpoint endpoint = state.endpoint();
         Instant handshake = state.lastHandshake();
         if (endpoint != null
                 && handshake != null
                 && PeerState.isFresh(handshake, now)
                 && !inside.test(endpoint.address())) {
-            moved |= !endpoint.address().equals(provedAt(state.publicKey()));
-            heard.put(state.publicKey(), new Heard(endpoint.withoutSource(), handshake));
+            moved |= !endpoint.address().equals(provedAt(peer));
+            heard.put(peer, new Heard(endpoint.withoutSource(), handshake));
         }
     }
 
-    private @Nullable Endpoint choose(PeerState state, List<Endpoint> candidates, Instant now) {
-        PublicKey peer = state.publicKey();
+    private @Nullable Endpoint choose(
+            NodeId peer, PeerState state, List<Endpoint> candidates, Instant now) {
         Endpoint current = state.endpoint();
         if (current == null || inside.test(current.address())) {
             trying |= candidates.size() > 1;
@@ -183,7 +202,7 @@ public final class EndpointTrials {
     }
 
     private Endpoint tried(
-            PublicKey peer, Endpoint endpoint, List<Endpoint> candidates, Instant now, long sent) {
+            NodeId peer, Endpoint endpoint, List<Endpoint> candidates, Instant now, long sent) {
         attempts.put(peer, new Attempt(endpoint, candidates, now, sent));
         return endpoint;
     }

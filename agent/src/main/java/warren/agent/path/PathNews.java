@@ -7,13 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
-import warren.net.PublicKey;
 
 /// What probes found out. Immutable.
 ///
 /// @param relays that this node names in its record; empty if it needs none
 /// @param nat between this node and others; null if there is none
-public record PathNews(Map<PublicKey, Path> paths, List<NodeId> relays, @Nullable OwnNat nat) {
+public record PathNews(Map<NodeId, Path> paths, List<NodeId> relays, @Nullable OwnNat nat) {
     public static final PathNews NONE = new PathNews(Map.of(), List.of(), null);
 
     public PathNews {

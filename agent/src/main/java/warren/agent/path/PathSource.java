@@ -2,25 +2,25 @@
 package warren.agent.path;
 
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
-import warren.net.PublicKey;
 
 /// Where the findings about paths come from. Thread-safe.
 public interface PathSource {
     /// The measured MTU of the path to a peer, or 0 if there is none.
-    int mtu(PublicKey peer);
+    int mtu(NodeId peer);
 
     default PathNews news() {
         return PathNews.NONE;
     }
 
     /// Whether VXLAN gets through to a peer.
-    default boolean takesVxlan(PublicKey peer) {
+    default boolean takesVxlan(NodeId peer) {
         return false;
     }
 
     /// The endpoint to set for a peer now, once; null to leave it alone.
-    default @Nullable Endpoint takeChoice(PublicKey peer) {
+    default @Nullable Endpoint takeChoice(NodeId peer) {
         return null;
     }
 }

@@ -18,7 +18,6 @@ import warren.cluster.node.NodeRecord;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-import warren.net.PublicKey;
 
 /// Answers how each peer is reached. Confined to the reconcile loop, [#observed] apart.
 public final class Paths {
@@ -33,7 +32,7 @@ public final class Paths {
 
     /// Where peers were found to be before this agent started. Only addresses that the kernel still
     /// sends to by VXLAN.
-    private final Map<PublicKey, IpAddress> before = new HashMap<>();
+    private final Map<NodeId, IpAddress> before = new HashMap<>();
 
     /// Where a node was last seen coming from, by the join exchange.
     private final Map<NodeId, IpAddress> observed = new ConcurrentHashMap<>();
@@ -119,7 +118,7 @@ public final class Paths {
     }
 
     /// Remembers where the kernel sends to a peer by VXLAN since before this agent started.
-    public void sentTo(PublicKey peer, IpAddress address) {
+    public void sentTo(NodeId peer, IpAddress address) {
         before.put(peer, address);
     }
 
@@ -127,9 +126,8 @@ public final class Paths {
     /// before it sends by VXLAN itself. WireGuard must have found the peer there: on another
     /// subnet with the same numbers, somebody else may have that address.
     public @Nullable IpAddress near(NodeRecord peer) {
-        PublicKey key = peer.content().wireguardKey();
-        IpAddress proved = trials.provedAt(key);
-        IpAddress known = proved == null ? before.get(key) : proved;
+        IpAddress proved = trials.provedAt(peer.id());
+        IpAddress known = proved == null ? before.get(peer.id()) : proved;
         return known != null && SharedSubnets.addresses(trusted, peer.content()).contains(known)
                 ? known
                 : null;
@@ -139,7 +137,7 @@ public final class Paths {
     /// heard that this node trusts the subnet, and a firewall may drop it.
     private @Nullable IpAddress remote(Member peer, long nowNanos) {
         boolean knows = nowNanos - knownNanos >= 0 && peer.state() != MemberState.DEAD;
-        boolean takes = source.takesVxlan(peer.record().content().wireguardKey());
+        boolean takes = source.takesVxlan(peer.id());
         return knows && takes ? near(peer.record()) : null;
     }
 
@@ -148,7 +146,6 @@ public final class Paths {
         NodeContent content = peer.record().content();
         return new Reach(
                 peer.id(),
-                content.wireguardKey(),
                 peer.state() == MemberState.ALIVE,
                 new Candidates(names, underlay, overlay)
                         .of(content.endpoints(), observed.get(peer.id()), nowNanos),
@@ -158,7 +155,7 @@ public final class Paths {
 
     /// @param reach of the same member
     public Way to(Member member, Reach reach, HostNetwork underlay, long nowNanos) {
-        PathNews.Path found = source.news().paths().get(reach.key());
+        PathNews.Path found = source.news().paths().get(reach.id());
         if (found != null && found.relay() != null && found.through() != null) {
             return new Way.Relayed(found.through(), found.relay(), HostNetwork.MIN_MTU);
         }
@@ -169,7 +166,7 @@ public final class Paths {
         IpAddress target =
                 remote != null || endpoints.isEmpty() ? remote : endpoints.getFirst().address();
         int route = target == null ? underlay.mtuOfLinks() : underlay.mtuTo(target);
-        int path = source.mtu(reach.key());
+        int path = source.mtu(reach.id());
         // The host's own links may have changed since it was measured.
         int mtu = HostNetwork.tunnelMtu(path == 0 ? route : Math.min(path, route));
         return remote == null
@@ -178,7 +175,7 @@ public final class Paths {
     }
 
     /// Whether a NAT of this node forgets the way to a peer unless something is sent.
-    public boolean hasNat(PublicKey peer) {
+    public boolean hasNat(NodeId peer) {
         PathNews.Path found = source.news().paths().get(peer);
         return found != null && found.nat();
     }

@@ -5,7 +5,6 @@ import java.util.List;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
-import warren.net.PublicKey;
 
 /// Where a member may be reached, by its record. Immutable.
 ///
@@ -14,7 +13,6 @@ import warren.net.PublicKey;
 /// @param relays members that forward for it
 public record Reach(
         NodeId id,
-        PublicKey key,
         boolean alive,
         List<Endpoint> direct,
         List<IpAddress> trusted,

@@ -31,7 +31,6 @@ import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
-import warren.net.PublicKey;
 import warren.tunnel.relay.RelayOptions;
 
 /// Finds how each peer is reached: directly, or through a member that forwards. Sends the questions
@@ -72,7 +71,7 @@ final class PathFinder {
     /// Sends a small question.
     interface Outbox {
         /// @return its counter, or -1 if the peer has no key yet
-        long ask(PublicKey peer, Endpoint to, int hops);
+        long ask(NodeId peer, Endpoint to, int hops);
     }
 
     /// What a question is for.
@@ -85,7 +84,7 @@ final class PathFinder {
         CALL
     }
 
-    private record Question(PublicKey peer, Endpoint to, Purpose purpose) {}
+    private record Question(NodeId peer, Endpoint to, Purpose purpose) {}
 
     /// All that others learn of a peer's path, and that the choice of relays depends on.
     ///
@@ -180,8 +179,7 @@ final class PathFinder {
     private final ClusterId cluster;
     private final Outbox outbox;
     private final Relays relays = new Relays();
-    private final Map<PublicKey, Peer> peers = new HashMap<>();
-    private final NavigableMap<NodeId, Peer> byId = new TreeMap<>();
+    private final NavigableMap<NodeId, Peer> peers = new TreeMap<>();
     private final Map<Long, Question> questions = BoundedMap.byAge(MAX_QUESTIONS);
     private Known known = new Known(new NodeId(0, 0), List.of(), _ -> true, _ -> true, List.of());
     private List<NodeId> named = List.of();
@@ -205,17 +203,14 @@ final class PathFinder {
         known = now;
         changed = true;
         named = named.isEmpty() ? now.named() : named;
-        peers.keySet()
-                .retainAll(now.members().stream().map(Reach::key).collect(Collectors.toSet()));
+        peers.keySet().retainAll(now.members().stream().map(Reach::id).collect(Collectors.toSet()));
         for (Reach reach : now.members()) {
-            Peer peer = peers.computeIfAbsent(reach.key(), _ -> new Peer(reach, nowNanos));
+            Peer peer = peers.computeIfAbsent(reach.id(), _ -> new Peer(reach, nowNanos));
             if (!reach.trusted().equals(peer.reach.trusted())) {
                 peer.path.moved(nowNanos);
             }
             peer.reach = reach;
         }
-        byId.clear();
-        peers.values().forEach(peer -> byId.put(peer.reach.id(), peer));
     }
 
     /// Notes that this node has other addresses: nobody knows where it is now.
@@ -224,8 +219,8 @@ final class PathFinder {
         peers.values().forEach(peer -> peer.path.moved(nowNanos));
     }
 
-    void observe(PeerState state, long nowNanos) {
-        Peer peer = peers.get(state.publicKey());
+    void observe(NodeId id, PeerState state, long nowNanos) {
+        Peer peer = peers.get(id);
         if (peer != null) {
             Endpoint at = state.endpoint();
             peer.path.observe(
@@ -239,8 +234,8 @@ final class PathFinder {
     /// Notes a question of a peer.
     ///
     /// @return whether to call [#run] now
-    boolean askedBy(PublicKey key, Endpoint from, long nowNanos) {
-        Peer peer = peers.get(key);
+    boolean askedBy(NodeId id, Endpoint from, long nowNanos) {
+        Peer peer = peers.get(id);
         if (peer == null || peer.kind(from.withoutSource()) == PeerPath.Kind.RELAY) {
             return false; // a relay asks whether this node is where it says, and not for a path
         }
@@ -257,8 +252,8 @@ final class PathFinder {
     ///
     /// @param seen from where the question came
     /// @return whether to call [#run] now
-    boolean answered(PublicKey key, long counter, Endpoint from, Endpoint seen, long nowNanos) {
-        Peer peer = peers.get(key);
+    boolean answered(NodeId id, long counter, Endpoint from, Endpoint seen, long nowNanos) {
+        Peer peer = peers.get(id);
         if (peer == null) {
             return false;
         }
@@ -271,7 +266,7 @@ final class PathFinder {
             }
             return false;
         }
-        if (!question.peer().equals(key)) {
+        if (!question.peer().equals(id)) {
             return false;
         }
         questions.remove(counter);
@@ -296,7 +291,7 @@ final class PathFinder {
         relays.questions(nowNanos)
                 .forEach(
                         (id, at) -> {
-                            Peer relay = byId.get(id);
+                            Peer relay = peers.get(id);
                             if (relay != null) { // or it has just left
                                 ask(relay, at, Purpose.REGISTER, 0);
                             }
@@ -369,9 +364,9 @@ final class PathFinder {
     }
 
     private void ask(Peer peer, Endpoint at, Purpose purpose, int hops) {
-        long counter = outbox.ask(peer.reach.key(), at, hops == 0 ? ProbeSocket.HOPS : hops);
+        long counter = outbox.ask(peer.reach.id(), at, hops == 0 ? ProbeSocket.HOPS : hops);
         if (counter >= 0) {
-            questions.put(counter, new Question(peer.reach.key(), at, purpose));
+            questions.put(counter, new Question(peer.reach.id(), at, purpose));
         }
     }
 
@@ -380,7 +375,7 @@ final class PathFinder {
     private void chooseRelays(long nowNanos) {
         List<NodeId> others = new ArrayList<>();
         boolean needed = !named.isEmpty();
-        for (Peer peer : byId.values()) {
+        for (Peer peer : peers.values()) {
             others.addAll(peer.reach.relays());
             needed |= !peer.summary.isDirect() && !peer.reach.relays().isEmpty();
         }
@@ -388,21 +383,21 @@ final class PathFinder {
         if (needed) {
             wanted.addAll(others);
         }
-        List<NodeId> candidates = Relays.ranked(known.self(), able(), others, byId.size());
+        List<NodeId> candidates = Relays.ranked(known.self(), able(), others, peers.size());
         if (named.size() < NodeContent.MAX_RELAYS) {
             candidates.stream().limit(SEARCHED).forEach(wanted::add);
         }
-        wanted.retainAll(byId.keySet());
+        wanted.retainAll(peers.keySet());
         Map<NodeId, Endpoint> at = new HashMap<>();
         for (NodeId each : wanted) {
-            Summary relay = Objects.requireNonNull(byId.get(each)).summary;
+            Summary relay = Objects.requireNonNull(peers.get(each)).summary;
             if (relay.isDirect()) {
                 IpAddress address = Objects.requireNonNull(relay.at()).address();
                 at.put(each, Endpoint.of(address, RelayOptions.PORT));
             }
         }
         relays.want(wanted, at, nowNanos);
-        named = relays.choose(named.stream().filter(byId::containsKey).toList(), candidates);
+        named = relays.choose(named.stream().filter(peers::containsKey).toList(), candidates);
     }
 
     /// The members that may forward for this node: those beyond its NAT, which others there reach
@@ -412,7 +407,7 @@ final class PathFinder {
         Set<NodeId> beyond = new HashSet<>();
         Set<NodeId> direct = new HashSet<>();
         boolean cutOff = false;
-        for (Peer peer : byId.values()) {
+        for (Peer peer : peers.values()) {
             cutOff |= peer.summary.cutOff();
             if (peer.summary.isDirect() && peer.reach.alive()) {
                 direct.add(peer.reach.id());
@@ -424,8 +419,8 @@ final class PathFinder {
         return beyond.isEmpty() && cutOff ? direct : beyond;
     }
 
-    boolean isRelayed(PublicKey key) {
-        Peer peer = peers.get(key);
+    boolean isRelayed(NodeId id) {
+        Peer peer = peers.get(id);
         return peer != null && peer.path.isRelayed();
     }
 
@@ -435,16 +430,16 @@ final class PathFinder {
     }
 
     private PathNews describe(long nowNanos) {
-        Map<PublicKey, PathNews.Path> paths = new HashMap<>();
+        Map<NodeId, PathNews.Path> paths = new HashMap<>();
         Map<IpAddress, NodeId> forwarders = forwarders();
         peers.forEach(
-                (key, peer) -> {
+                (id, peer) -> {
                     Summary now = peer.summary;
                     Endpoint through = now.relayed() ? now.at() : null;
                     NodeId relay = through == null ? null : forwarders.get(through.address());
                     boolean nat = now.outside() != null;
                     paths.put(
-                            key,
+                            id,
                             new PathNews.Path(relay, through, now.awaited(), nat, peer.answering));
                 });
         return new PathNews(paths, named, nat(nowNanos));
@@ -452,12 +447,12 @@ final class PathFinder {
 
     private @Nullable OwnNat nat(long nowNanos) {
         List<Endpoint> seen =
-                byId.values().stream()
+                peers.values().stream()
                         .map(peer -> peer.summary.outside())
                         .flatMap(Stream::ofNullable)
                         .toList();
         boolean told = !named.isEmpty() || nowNanos - sinceNanos >= AWAITED_NANOS;
-        return OwnNat.of(seen, byId.values().stream().anyMatch(Peer::seesNoNat), told);
+        return OwnNat.of(seen, peers.values().stream().anyMatch(Peer::seesNoNat), told);
     }
 
     /// The members by their addresses.
@@ -476,13 +471,13 @@ final class PathFinder {
     }
 
     /// The endpoints to set, once each.
-    Map<PublicKey, Endpoint> takeChoices() {
-        Map<PublicKey, Endpoint> choices = new HashMap<>();
+    Map<NodeId, Endpoint> takeChoices() {
+        Map<NodeId, Endpoint> choices = new HashMap<>();
         peers.forEach(
-                (key, peer) -> {
+                (id, peer) -> {
                     Endpoint choice = peer.path.takeChoice();
                     if (choice != null) {
-                        choices.put(key, choice);
+                        choices.put(id, choice);
                     }
                 });
         return choices;

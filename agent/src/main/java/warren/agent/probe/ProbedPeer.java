@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
+import warren.cluster.node.NodeId;
 import warren.cluster.probe.MtuSearch;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
@@ -30,9 +31,10 @@ final class ProbedPeer {
     private static final int V4_HEADERS = 28;
     private static final int V6_HEADERS = 48;
 
-    private final PublicKey id;
-    private final ProbeKey key;
-    private final ReplayWindow seen = new ReplayWindow();
+    private final NodeId id;
+    private PublicKey publicKey;
+    private ProbeKey key;
+    private ReplayWindow seen = new ReplayWindow();
     private @Nullable Endpoint endpoint;
     private MtuSearch search = new MtuSearch();
 
@@ -43,8 +45,9 @@ final class ProbedPeer {
     private long windowBytes;
     private long busyUntilNanos;
 
-    ProbedPeer(PublicKey id, ProbeKey key, long nowNanos) {
+    ProbedPeer(NodeId id, PublicKey publicKey, ProbeKey key, long nowNanos) {
         this.id = id;
+        this.publicKey = publicKey;
         this.key = key;
         this.windowNanos = nowNanos;
         this.busyUntilNanos = nowNanos;
@@ -77,8 +80,22 @@ final class ProbedPeer {
         return busyUntilNanos - nowNanos > 0;
     }
 
-    PublicKey id() {
+    NodeId id() {
         return id;
+    }
+
+    /// The peer's WireGuard key, from which [#key] is derived.
+    PublicKey publicKey() {
+        return publicKey;
+    }
+
+    /// Replaces the keys after either node's WireGuard key has changed. The replay window starts
+    /// empty: a peer whose clock was set back has a lower counter.
+    void rekey(PublicKey newPublicKey, ProbeKey newKey) {
+        key.destroy();
+        publicKey = newPublicKey;
+        key = newKey;
+        seen = new ReplayWindow();
     }
 
     ProbeKey key() {

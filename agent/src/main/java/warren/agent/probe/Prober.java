@@ -62,8 +62,8 @@ public final class Prober implements PathSource {
     private final Host host;
     private final Loop loop;
     private final Runnable onNews;
-    private final Map<PublicKey, Integer> mtus = new ConcurrentHashMap<>();
-    private final Map<PublicKey, Endpoint> choices = new ConcurrentHashMap<>();
+    private final Map<NodeId, Integer> mtus = new ConcurrentHashMap<>();
+    private final Map<NodeId, Endpoint> choices = new ConcurrentHashMap<>();
     private volatile PathNews news = PathNews.NONE;
     private volatile @Nullable ProbeSocket socket;
 
@@ -74,13 +74,13 @@ public final class Prober implements PathSource {
 
     // Owned by the loop.
     private final X25519 curve = new X25519();
-    private final Map<PublicKey, ProbedPeer> peers = new HashMap<>();
+    private final Map<NodeId, ProbedPeer> peers = new HashMap<>();
     private final Map<Long, ProbedPeer> byTag = new HashMap<>();
     private @Nullable PublicKey ownKey;
-    private Set<PublicKey> uncounted = Set.of();
+    private Set<NodeId> uncounted = Set.of();
     private final VxlanTrials vxlan = new VxlanTrials();
-    private volatile Set<PublicKey> takers = Set.of();
-    private volatile Set<PublicKey> shut = Set.of();
+    private volatile Set<NodeId> takers = Set.of();
+    private volatile Set<NodeId> shut = Set.of();
     private final PathFinder finder;
     private long findNanos;
     private final RelayDesk desk;
@@ -158,17 +158,17 @@ public final class Prober implements PathSource {
     }
 
     @Override
-    public int mtu(PublicKey peer) {
+    public int mtu(NodeId peer) {
         return mtus.getOrDefault(peer, 0);
     }
 
     @Override
-    public boolean takesVxlan(PublicKey peer) {
+    public boolean takesVxlan(NodeId peer) {
         return takers.contains(peer);
     }
 
     /// The peers on trusted subnets that VXLAN does not reach.
-    public Set<PublicKey> shutToVxlan() {
+    public Set<NodeId> shutToVxlan() {
         return shut;
     }
 
@@ -178,7 +178,7 @@ public final class Prober implements PathSource {
     }
 
     @Override
-    public @Nullable Endpoint takeChoice(PublicKey peer) {
+    public @Nullable Endpoint takeChoice(NodeId peer) {
         return choices.remove(peer);
     }
 
@@ -191,7 +191,7 @@ public final class Prober implements PathSource {
             NodeId self,
             List<NodeId> named,
             List<Reach> members,
-            Map<PublicKey, IpAddress> near,
+            Map<NodeId, IpAddress> near,
             HostNetwork now) {
         HostNetwork before = underlay;
         underlay = now;
@@ -222,65 +222,82 @@ public final class Prober implements PathSource {
     }
 
     /// Updates the peers from the state of the tunnel's device, which the caller may wipe then.
-    public void observe(DeviceState device) {
+    ///
+    /// @param states the device's peers
+    public void observe(DeviceState device, Map<NodeId, PeerState> states) {
         PrivateKey key = device.privateKey();
         HostNetwork from = underlay;
         if (key != null && from != null) {
             byte[] bytes = key.toBytes();
             PrivateKey copy = new PrivateKey(bytes);
             Arrays.fill(bytes, (byte) 0);
-            if (!loop.offer(() -> take(copy, device.peers(), from))) {
+            if (!loop.offer(() -> take(copy, states, from))) {
                 copy.destroy();
             }
         }
     }
 
-    private void take(PrivateKey key, List<PeerState> states, HostNetwork from) {
+    private void take(PrivateKey key, Map<NodeId, PeerState> states, HostNetwork from) {
         PublicKey own = curve.publicKey(key);
-        Set<PublicKey> present =
-                states.stream().map(PeerState::publicKey).collect(Collectors.toSet());
-        desk.retain(present);
-        retain(Objects.equals(ownKey, own) ? present : Set.of());
+        retain(states.keySet());
+        states.forEach(
+                (id, state) -> {
+                    updateKeys(id, state.publicKey(), key, own);
+                    ProbedPeer peer = peers.get(id);
+                    Endpoint at = state.endpoint();
+                    if (peer != null && at != null) {
+                        peer.observe(
+                                at, state.txBytes(), uncounted.contains(id), from, host.nanoTime());
+                        publish(id, peer.mtu());
+                    }
+                    finder.observe(id, state, host.nanoTime());
+                });
         ownKey = own;
-        for (PeerState state : states) {
-            take(key, own, state, from);
-            finder.observe(state, host.nanoTime());
-        }
+        desk.retain(states.values().stream().map(PeerState::publicKey).collect(Collectors.toSet()));
         key.destroy();
         find();
     }
 
-    private void take(PrivateKey key, PublicKey own, PeerState state, HostNetwork from) {
-        PublicKey id = state.publicKey();
+    /// Derives the probe key for a new peer, and again when either WireGuard key has changed.
+    private void updateKeys(NodeId id, PublicKey remote, PrivateKey key, PublicKey own) {
         ProbedPeer peer = peers.get(id);
+        if (peer != null && Objects.equals(own, ownKey) && remote.equals(peer.publicKey())) {
+            return;
+        }
+        ProbeKey shared = ProbeKey.derive(key, own, remote);
+        if (shared == null) {
+            forget(id);
+            return;
+        }
         if (peer == null) {
-            ProbeKey shared = ProbeKey.derive(key, own, id);
-            if (shared == null) {
-                return;
-            }
-            peer = new ProbedPeer(id, shared, host.nanoTime());
+            peer = new ProbedPeer(id, remote, shared, host.nanoTime());
             peers.put(id, peer);
-            byTag.put(shared.peerTag(), peer);
+        } else {
+            byTag.remove(peer.key().peerTag(), peer);
+            desk.rekey(peer.publicKey(), remote);
+            peer.rekey(remote, shared);
         }
-        Endpoint at = state.endpoint();
-        if (at != null) {
-            peer.observe(at, state.txBytes(), uncounted.contains(id), from, host.nanoTime());
-            publish(id, peer.mtu());
-        }
+        byTag.put(shared.peerTag(), peer);
     }
 
-    private void retain(Set<PublicKey> present) {
-        for (PublicKey id : List.copyOf(peers.keySet())) {
+    private void retain(Set<NodeId> present) {
+        for (NodeId id : List.copyOf(peers.keySet())) {
             if (!present.contains(id)) {
-                ProbeKey key = Objects.requireNonNull(peers.remove(id)).key();
-                byTag.remove(key.peerTag());
-                key.destroy();
-                mtus.remove(id);
+                forget(id);
             }
         }
     }
 
-    private void publish(PublicKey peer, int mtu) {
+    private void forget(NodeId id) {
+        ProbedPeer peer = peers.remove(id);
+        if (peer != null) {
+            byTag.remove(peer.key().peerTag(), peer);
+            peer.key().destroy();
+            mtus.remove(id);
+        }
+    }
+
+    private void publish(NodeId peer, int mtu) {
         if (mtu(peer) != mtu) {
             mtus.put(peer, mtu);
             LOG.log(Level.DEBUG, "path measured peer={0} mtu={1}", peer, mtu);
@@ -324,14 +341,14 @@ public final class Prober implements PathSource {
             return;
         }
         if (probe.seen() != null) {
-            Probe question = desk.proven(peer.id(), from, probe.counter());
+            Probe question = desk.proven(peer.publicKey(), from, probe.counter());
             if (question != null) {
                 admit(peer, from, question);
             }
         } else if (peer.isNew(probe)) {
-            if (desk.isListed(peer.id(), from)) {
+            if (desk.isListed(peer.publicKey(), from)) {
                 admit(peer, from, probe);
-            } else if (desk.claim(peer.id(), from, probe, counter)) {
+            } else if (desk.claim(peer.publicKey(), from, probe, counter)) {
                 sendFromRelay(from, new Probe(Probe.LENGTH, counter++, null), peer);
             }
         }
@@ -339,7 +356,7 @@ public final class Prober implements PathSource {
 
     /// Answers a member's question once it is forwarded for.
     private void admit(ProbedPeer peer, Endpoint from, Probe question) {
-        if (desk.admit(peer.id(), from)) {
+        if (desk.admit(peer.publicKey(), from)) {
             sendFromRelay(from, new Probe(question.size(), question.counter(), from), peer);
         } else {
             loop.dueBy(host.nanoTime()); // its process has to start
@@ -351,7 +368,7 @@ public final class Prober implements PathSource {
     }
 
     /// Sends a small question, and returns its counter; -1 if the tunnel does not have the peer.
-    private long ask(PublicKey id, Endpoint to, int hops) {
+    private long ask(NodeId id, Endpoint to, int hops) {
         ProbedPeer peer = peers.get(id);
         if (peer == null) {
             return -1;
@@ -368,7 +385,7 @@ public final class Prober implements PathSource {
     private long duty(long nowNanos) {
         if (findNanos - nowNanos <= 0) {
             findNanos = finder.run(nowNanos);
-            Map<PublicKey, Endpoint> chosen = finder.takeChoices();
+            Map<NodeId, Endpoint> chosen = finder.takeChoices();
             choices.putAll(chosen);
             chosen.forEach(
                     (peer, at) ->
@@ -392,7 +409,7 @@ public final class Prober implements PathSource {
 
     private void publishVxlan(long nowNanos) {
         shut = vxlan.shut(nowNanos);
-        Set<PublicKey> open = vxlan.open();
+        Set<NodeId> open = vxlan.open();
         if (!open.equals(takers)) {
             takers = open;
             onNews.run();

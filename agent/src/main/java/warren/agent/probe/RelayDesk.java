@@ -158,6 +158,20 @@ final class RelayDesk {
         return running;
     }
 
+    /// Moves a member's entry to its new key, unless that key is listed already.
+    void rekey(PublicKey former, PublicKey next) {
+        Entry entry = members.containsKey(next) ? null : members.remove(former);
+        if (entry != null) {
+            members.put(next, entry);
+            try {
+                write();
+            } catch (IOException e) {
+                fail(e);
+                members.remove(next);
+            }
+        }
+    }
+
     private void fail(IOException e) {
         String sentence =
                 "this node cannot relay for nodes behind NAT: "

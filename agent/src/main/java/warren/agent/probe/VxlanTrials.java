@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import warren.agent.kernel.VxlanDevice;
+import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
-import warren.net.PublicKey;
 
 /// Finds out which peers on trusted subnets VXLAN reaches, by small questions to its port. A
 /// firewall there would drop all that containers send, and VXLAN itself never notices. Confined to
@@ -26,7 +26,7 @@ final class VxlanTrials {
 
     /// Sends a question, and returns its counter; negative if it cannot.
     interface Outbox {
-        long ask(PublicKey peer, Endpoint to);
+        long ask(NodeId peer, Endpoint to);
     }
 
     /// One peer. Without an answer, it counts as shut some time after the first question.
@@ -46,11 +46,11 @@ final class VxlanTrials {
         }
     }
 
-    private final Map<PublicKey, Trial> trials = new HashMap<>();
-    private final Map<Long, PublicKey> questions = new HashMap<>();
+    private final Map<NodeId, Trial> trials = new HashMap<>();
+    private final Map<Long, NodeId> questions = new HashMap<>();
 
     /// Sets the peers that may be reached by VXLAN.
-    void know(Map<PublicKey, IpAddress> near, long nowNanos) {
+    void know(Map<NodeId, IpAddress> near, long nowNanos) {
         trials.entrySet().removeIf(each -> !each.getValue().at.equals(near.get(each.getKey())));
         near.forEach((peer, at) -> trials.computeIfAbsent(peer, _ -> new Trial(at, nowNanos)));
     }
@@ -59,7 +59,7 @@ final class VxlanTrials {
     long run(Outbox outbox, long nowNanos) {
         questions.values().retainAll(trials.keySet());
         long next = nowNanos + PERIOD_NANOS;
-        for (Map.Entry<PublicKey, Trial> each : trials.entrySet()) {
+        for (Map.Entry<NodeId, Trial> each : trials.entrySet()) {
             Trial trial = each.getValue();
             trial.open &= nowNanos - trial.heardNanos <= KEEP_NANOS;
             if (trial.dueNanos - nowNanos <= 0) {
@@ -73,7 +73,7 @@ final class VxlanTrials {
         return next;
     }
 
-    void answered(PublicKey peer, long counter, long nowNanos) {
+    void answered(NodeId peer, long counter, long nowNanos) {
         Trial trial = questions.remove(counter, peer) ? trials.get(peer) : null;
         if (trial != null) {
             trial.open = true;
@@ -82,16 +82,16 @@ final class VxlanTrials {
     }
 
     /// The peers that VXLAN reaches.
-    Set<PublicKey> open() {
+    Set<NodeId> open() {
         return peers(trial -> trial.open);
     }
 
     /// The peers that should have answered by now.
-    Set<PublicKey> shut(long nowNanos) {
+    Set<NodeId> shut(long nowNanos) {
         return peers(trial -> !trial.open && nowNanos - trial.heardNanos > KEEP_NANOS);
     }
 
-    private Set<PublicKey> peers(Predicate<Trial> which) {
+    private Set<NodeId> peers(Predicate<Trial> which) {
         return trials.entrySet().stream()
                 .filter(each -> which.test(each.getValue()))
                 .map(Map.Entry::getKey)

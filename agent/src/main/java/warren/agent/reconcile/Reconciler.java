@@ -50,7 +50,6 @@ import warren.linux.route.Link;
 import warren.net.DeviceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-import warren.net.PublicKey;
 
 /// The thread `reconcile`: owns the containers and everything that is set in the kernel and the
 /// tunnel. Each pass compares all that should be with all that is, and applies the differences; it
@@ -261,8 +260,8 @@ public final class Reconciler {
         wake();
     }
 
-    /// What is known of the exchange with each peer, by its key, a few seconds old at most.
-    public Map<PublicKey, PeerWatch.Contact> contacts() {
+    /// What is known of the exchange with each peer, a few seconds old at most.
+    public Map<NodeId, PeerWatch.Contact> contacts() {
         return tunnel.contacts();
     }
 
@@ -272,7 +271,7 @@ public final class Reconciler {
         long deadlineNanos = host.nanoTime() + TUNNEL_PATIENCE.toNanos();
         while (host.nanoTime() - deadlineNanos < 0) {
             change(() -> tunnel.look(host.instant()));
-            var contact = contacts().get(member.content().wireguardKey());
+            var contact = contacts().get(member.id());
             Instant now = host.instant();
             if (contact != null && (contact.isConnected(now) || contact.isSilent(now))) {
                 return;
@@ -454,13 +453,13 @@ public final class Reconciler {
     private void findWays(Ownership facts, HostNetwork underlay, long nowNanos) {
         Map<NodeId, Way> found = new HashMap<>();
         List<Reach> reaches = new ArrayList<>();
-        Map<PublicKey, IpAddress> near = new HashMap<>();
+        Map<NodeId, IpAddress> near = new HashMap<>();
         for (Member member : facts.expected()) {
             Reach reach = paths.reach(member, underlay, nowNanos);
             reaches.add(reach);
             IpAddress address = paths.near(member.record());
             if (address != null) {
-                near.put(reach.key(), address);
+                near.put(reach.id(), address);
             }
             found.put(member.id(), paths.to(member, reach, underlay, nowNanos));
         }

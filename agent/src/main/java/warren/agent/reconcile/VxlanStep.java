@@ -110,7 +110,7 @@ final class VxlanStep {
             IpAddress gateway = VxlanPeer.gateway(NodeAddress.of(cluster, record.id()));
             snapshot.peers().stream()
                     .filter(peer -> peer.gateway().equals(gateway))
-                    .forEach(peer -> paths.sentTo(record.content().wireguardKey(), peer.remote()));
+                    .forEach(peer -> paths.sentTo(record.id(), peer.remote()));
         }
     }
 

@@ -25,7 +25,6 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.PeerCount;
-import warren.net.PublicKey;
 
 /// Which peers this node reaches: the numbers, and the sentences for `status`. Immutable, pure.
 ///
@@ -66,7 +65,7 @@ public record Connections(PeerCount count, List<Silent> silent) {
     static Connections of(
             String own,
             List<Member> members,
-            Map<PublicKey, PeerWatch.Contact> contacts,
+            Map<NodeId, PeerWatch.Contact> contacts,
             Instant now,
             long nowNanos) {
         List<Silent> silent = new ArrayList<>();
@@ -76,7 +75,7 @@ public record Connections(PeerCount count, List<Silent> silent) {
                 Stream.concat(Stream.of(own), members.stream().map(each -> each.record().name()))
                         .collect(groupingBy(identity(), counting()));
         for (Member member : members) {
-            var contact = contacts.get(member.record().content().wireguardKey());
+            var contact = contacts.get(member.id());
             Instant since = silentSince(member, contact, now, nowNanos);
             boolean reached =
                     contact != null

@@ -41,7 +41,6 @@ import warren.control.Status;
 import warren.net.DeviceState;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
-import warren.net.PublicKey;
 
 /// Reports the state of the loops in the records of the API. Immutable, thread-safe.
 public final class StatusReport {
@@ -122,12 +121,12 @@ public final class StatusReport {
         }
     }
 
-    /// @param shut keys of peers on trusted subnets that VXLAN does not reach
-    public List<String> shutToVxlan(Set<PublicKey> shut) {
+    /// @param shut peers on trusted subnets that VXLAN does not reach
+    public List<String> shutToVxlan(Set<NodeId> shut) {
         String names =
                 gossip.view().members().stream()
                         .filter(member -> member.state() == MemberState.ALIVE)
-                        .filter(member -> shut.contains(member.record().content().wireguardKey()))
+                        .filter(member -> shut.contains(member.id()))
                         .map(member -> member.record().name())
                         .sorted()
                         .collect(Collectors.joining(", "));

@@ -8,8 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.path.EndpointTrials;
+import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -33,10 +35,12 @@ public final class PeerPlan {
         this.now = now;
     }
 
+    /// @param byNode each node's peer in the device, which may still have its previous key
     /// @param holdsEndpoints see [Tunnel#holdsEndpoints]
     public static List<PeerConfig> changes(
             List<PeerWish> wished,
             List<PeerState> actual,
+            Map<NodeId, PeerState> byNode,
             EndpointTrials trials,
             boolean holdsEndpoints,
             Instant now) {
@@ -45,7 +49,7 @@ public final class PeerPlan {
         actual.forEach(peer -> present.put(peer.publicKey(), peer));
         Set<PublicKey> wanted = new HashSet<>();
         wished.forEach(peer -> wanted.add(peer.publicKey()));
-        trials.begin(wanted);
+        trials.begin(wished.stream().map(PeerWish::id).collect(Collectors.toSet()));
 
         List<PeerConfig> changes = new ArrayList<>();
         for (PeerState peer : actual) {
@@ -56,7 +60,7 @@ public final class PeerPlan {
         for (PeerWish wish : wished) {
             PeerState state = present.get(wish.publicKey());
             if (state == null) {
-                changes.add(plan.addition(wish));
+                changes.add(plan.addition(wish, byNode.get(wish.id())));
             } else {
                 changes.addAll(plan.change(wish, state));
             }
@@ -64,10 +68,12 @@ public final class PeerPlan {
         return changes;
     }
 
-    private PeerConfig addition(PeerWish wish) {
-        boolean awaited = trials.isAwaited(wish.publicKey(), now);
-        var endpoint = trials.first(wish.publicKey(), wish.candidates(), now);
-        return addition(wish, endpoint, awaited);
+    private PeerConfig addition(PeerWish wish, @Nullable PeerState former) {
+        Endpoint endpoint =
+                former == null
+                        ? trials.first(wish.id(), wish.candidates(), now)
+                        : trials.afterKeyChange(wish.id(), former, wish.candidates(), now);
+        return addition(wish, endpoint, trials.isAwaited(wish.id(), now));
     }
 
     private static PeerConfig addition(
@@ -95,7 +101,7 @@ public final class PeerPlan {
         if (!taken.isEmpty() || !given.isEmpty()) {
             change = change.changingAllowedIps(taken, given);
         }
-        Endpoint endpoint = trials.next(state, wish.candidates(), now);
+        Endpoint endpoint = trials.next(wish.id(), state, wish.candidates(), now);
         if (endpoint != null && needsSession(endpoint, state)) {
             return List.of(PeerConfig.removal(wish.publicKey()), addition(wish, endpoint, true));
         }

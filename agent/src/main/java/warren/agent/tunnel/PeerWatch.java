@@ -4,11 +4,10 @@ package warren.agent.tunnel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeId;
 import warren.net.PeerState;
-import warren.net.PublicKey;
 
 /// Notices which peers of the tunnel were sent something and did not answer, by comparing what the
 /// device counts from one look to the next. Confined to the reconcile loop, [#contacts] apart.
@@ -64,18 +63,16 @@ public final class PeerWatch {
         }
     }
 
-    private volatile Map<PublicKey, Contact> contacts = Map.of();
+    private volatile Map<NodeId, Contact> contacts = Map.of();
 
-    /// By the key of each peer, as of the last look. Called from any thread.
-    public Map<PublicKey, Contact> contacts() {
+    /// As of the last look. Called from any thread.
+    public Map<NodeId, Contact> contacts() {
         return contacts;
     }
 
-    public void observe(List<PeerState> peers, Instant now) {
-        Map<PublicKey, Contact> next = new HashMap<>();
-        for (PeerState peer : peers) {
-            next.put(peer.publicKey(), next(contacts.get(peer.publicKey()), peer, now));
-        }
+    public void observe(Map<NodeId, PeerState> peers, Instant now) {
+        Map<NodeId, Contact> next = new HashMap<>();
+        peers.forEach((id, peer) -> next.put(id, next(contacts.get(id), peer, now)));
         contacts = Map.copyOf(next);
     }
 

@@ -4,6 +4,7 @@ package warren.agent.tunnel;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PresharedKey;
@@ -15,6 +16,7 @@ import warren.net.PublicKey;
 /// @param candidates where it may be reached, best first; empty where only it can reach us
 /// @param persistentKeepalive seconds; 0 for off
 public record PeerWish(
+        NodeId id,
         PublicKey publicKey,
         PresharedKey presharedKey,
         List<IpPrefix> allowedIps,

@@ -261,8 +261,7 @@ final class Examiner {
 
     /// Where the peer was asked, and what came of it.
     private String answering(Member peer) {
-        PathNews.Path path =
-                parts.reconciler().paths().paths().get(peer.record().content().wireguardKey());
+        PathNews.Path path = parts.reconciler().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
         return answering.isEmpty()
                 ? "nothing has answered yet at " + peer.record().content().endpoints()

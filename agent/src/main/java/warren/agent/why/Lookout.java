@@ -165,8 +165,7 @@ final class Lookout {
 
     /// How many seconds ago anything came from the peer; null if nothing is known to have come.
     private @Nullable Long heard(Member peer) throws IOException {
-        PeerWatch.Contact contact =
-                parts.reconciler().contacts().get(peer.record().content().wireguardKey());
+        PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
         DeviceState device = parts.reconciler().device();
         PeerState now = TunnelStep.find(device, peer);
         long received = now == null ? 0 : now.rxBytes();

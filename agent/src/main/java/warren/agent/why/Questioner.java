@@ -48,8 +48,7 @@ final class Questioner {
     }
 
     private boolean isConnected(Member member, Instant now) {
-        PeerWatch.Contact contact =
-                reconciler.contacts().get(member.record().content().wireguardKey());
+        PeerWatch.Contact contact = reconciler.contacts().get(member.id());
         return contact != null && contact.isConnected(now);
     }
 

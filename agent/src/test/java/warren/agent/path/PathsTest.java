@@ -21,6 +21,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
@@ -29,7 +30,6 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
-import warren.net.PublicKey;
 
 /// When a peer is reached by VXLAN.
 class PathsTest {
@@ -43,12 +43,12 @@ class PathsTest {
                     List.of(),
                     new PathSource() {
                         @Override
-                        public int mtu(PublicKey peer) {
+                        public int mtu(NodeId peer) {
                             return 0;
                         }
 
                         @Override
-                        public boolean takesVxlan(PublicKey peer) {
+                        public boolean takesVxlan(NodeId peer) {
                             return open;
                         }
                     },
@@ -101,7 +101,7 @@ class PathsTest {
     @Test
     void anAgentThatStartsGoesOnWhereTheKernelSends() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
-        paths.sentTo(peer.record().content().wireguardKey(), IpAddress.parse("10.0.0.2"));
+        paths.sentTo(peer.id(), IpAddress.parse("10.0.0.2"));
         assertEquals("10.0.0.2", remote(peer));
         hear(peer, "192.0.2.2");
         assertInstanceOf(Way.Direct.class, way(peer, LATER));
@@ -125,7 +125,7 @@ class PathsTest {
                         List.of(IpPrefix.parse("10.100.0.0/16")),
                         new PathSource() {
                             @Override
-                            public int mtu(PublicKey peer) {
+                            public int mtu(NodeId peer) {
                                 return 0;
                             }
 
@@ -188,7 +188,7 @@ class PathsTest {
                         1,
                         0,
                         List.of());
-        paths.trials().hear(state, NOW);
+        paths.trials().hear(peer.id(), state, NOW);
     }
 
     private static Member peer(MemberState state, List<IpPrefix> trusted, String... addresses) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
-import warren.net.PublicKey;
 
 /// One peer, a second at a time. What the test says answers is asked and answers at once; a packet
 /// leaves every second, and one comes back where the endpoint in use works.
@@ -51,8 +50,7 @@ class PeerPathTest {
 
     private Reach reach() {
         List<NodeId> named = hidden ? List.of(new NodeId(0, 9)) : List.of();
-        PublicKey key = new PublicKey(new byte[32]);
-        return new Reach(new NodeId(0, 1), key, alive, direct, List.of(), named);
+        return new Reach(new NodeId(0, 1), alive, direct, List.of(), named);
     }
 
     /// Returns how many seconds pass until the endpoint is in use; -1 if it never is.

@@ -64,11 +64,10 @@ class PathFinderTest {
     }
 
     private void know(boolean peerNamesRelay) {
-        Reach open = new Reach(OPEN, key(OPEN), true, List.of(TUNNEL), List.of(), List.of());
+        Reach open = new Reach(OPEN, true, List.of(TUNNEL), List.of(), List.of());
         Reach peer =
                 new Reach(
                         PEER,
-                        key(PEER),
                         true,
                         List.of(endpoint("10.2.0.2", 51820)),
                         List.of(),
@@ -88,10 +87,10 @@ class PathFinderTest {
             for (; answers < asked.size(); answers++) {
                 Endpoint to = Objects.requireNonNull(asked.get(answers));
                 if (spoiled) {
-                    finder.answered(key(PEER), answers, OWN, seen, nowNanos);
+                    finder.answered(PEER, answers, OWN, seen, nowNanos);
                 }
                 if (to.address().equals(TUNNEL.address())) {
-                    finder.answered(key(OPEN), answers, to, seen, nowNanos);
+                    finder.answered(OPEN, answers, to, seen, nowNanos);
                 }
             }
             nowNanos += TimeUnit.MILLISECONDS.toNanos(50);
@@ -101,6 +100,7 @@ class PathFinderTest {
 
     private void observe(NodeId id, @Nullable Endpoint at) {
         finder.observe(
+                id,
                 new PeerState(
                         key(id), PresharedKey.none(), at, null, nowNanos + 1, 1, 0, List.of()),
                 nowNanos);
@@ -113,9 +113,9 @@ class PathFinderTest {
         PathNews news = finder.news();
         assertEquals(new OwnNat(OUTSIDE, false, true), news.nat());
         assertEquals(List.of(OPEN), news.relays());
-        assertTrue(Objects.requireNonNull(news.paths().get(key(OPEN))).nat(), "needs keepalives");
-        assertEquals(Map.of(key(PEER), RELAY), finder.takeChoices());
-        assertEquals(OPEN, Objects.requireNonNull(news.paths().get(key(PEER))).relay());
+        assertTrue(Objects.requireNonNull(news.paths().get(OPEN)).nat(), "needs keepalives");
+        assertEquals(Map.of(PEER, RELAY), finder.takeChoices());
+        assertEquals(OPEN, Objects.requireNonNull(news.paths().get(PEER)).relay());
     }
 
     @Test
@@ -163,9 +163,9 @@ class PathFinderTest {
         know(false);
         Endpoint elsewhere = endpoint("10.1.0.66", 51820);
         for (int i = 0; i < 20; i++) {
-            finder.answered(key(PEER), -1, elsewhere, seen, nowNanos);
+            finder.answered(PEER, -1, elsewhere, seen, nowNanos);
             pass(1);
-            assertNotEquals(elsewhere, finder.takeChoices().get(key(PEER)));
+            assertNotEquals(elsewhere, finder.takeChoices().get(PEER));
         }
     }
 }

@@ -76,7 +76,8 @@ class ProberTest {
                 List.of(),
                 Map.of(),
                 new HostNetwork(node.kernel().snapshot()));
-        prober.observe(node.tunnel().state());
+        var state = node.tunnel().state();
+        prober.observe(state, Map.of(new NodeId(0, 2), state.peers().getFirst()));
         network.pass(Duration.ofSeconds(1));
     }
 

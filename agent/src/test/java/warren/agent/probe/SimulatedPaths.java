@@ -29,6 +29,8 @@ final class SimulatedPaths {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private static final PublicKey UNUSED_KEY = new PublicKey(new byte[32]);
+
     /// The bytes of one: a small ping.
     private static final int DATAGRAM = 128;
 
@@ -46,16 +48,15 @@ final class SimulatedPaths {
 
     private final SimulatedInternet internet;
     private final NodeId id;
-    private final PublicKey key;
     private final SimulatedNat nat;
     private final SimulatedNat.Router router;
     private final Endpoint own;
     private final PathFinder finder;
-    private final Map<PublicKey, Link> links = new HashMap<>();
-    private final Set<PublicKey> partners = new HashSet<>();
+    private final Map<NodeId, Link> links = new HashMap<>();
+    private final Set<NodeId> partners = new HashSet<>();
 
     /// The members that this node forwards for, and from where they come.
-    private final Map<PublicKey, Endpoint> forwarded = new HashMap<>();
+    private final Map<NodeId, Endpoint> forwarded = new HashMap<>();
 
     /// When this node's relay runs; 0 before anybody asked for it.
     private long relayNanos;
@@ -70,15 +71,11 @@ final class SimulatedPaths {
     SimulatedPaths(SimulatedInternet internet, int number, SimulatedNat nat, IpAddress outside) {
         this.internet = internet;
         this.id = new NodeId(0, number);
-        byte[] bytes = new byte[32];
-        bytes[0] = (byte) number;
-        bytes[1] = (byte) (number >> 8);
-        this.key = new PublicKey(bytes);
         this.nat = nat;
         this.router = nat.new Router(outside, internet::nowNanos);
         IpAddress inside = IpAddress.v4(10 << 24 | number << 8 | 2);
         this.own = Endpoint.of(nat == SimulatedNat.NONE ? outside : inside, 51820);
-        this.reach = new Reach(id, key, true, List.of(own), List.of(), List.of());
+        this.reach = new Reach(id, true, List.of(own), List.of(), List.of());
         this.finder = new PathFinder(TestNodes.CLUSTER, this::ask, internet.nowNanos());
     }
 
@@ -91,25 +88,25 @@ final class SimulatedPaths {
     }
 
     void talkTo(SimulatedPaths other) {
-        partners.add(other.key);
+        partners.add(other.id);
     }
 
     boolean isRelayed(SimulatedPaths other) {
-        return finder.isRelayed(other.key);
+        return finder.isRelayed(other.id);
     }
 
     /// Whether something has come from the other within three seconds.
     boolean hears(SimulatedPaths other) {
-        long heardNanos = link(other.key).heardNanos;
+        long heardNanos = link(other.id).heardNanos;
         return heardNanos >= 0 && internet.nowNanos() - heardNanos < 3 * SECOND;
     }
 
     /// When something has come from the other, in nanoseconds; negative if nothing ever has.
     long heardNanos(SimulatedPaths other) {
-        return link(other.key).heardNanos;
+        return link(other.id).heardNanos;
     }
 
-    private Link link(PublicKey peer) {
+    private Link link(NodeId peer) {
         return links.computeIfAbsent(peer, _ -> new Link());
     }
 
@@ -122,7 +119,7 @@ final class SimulatedPaths {
         OwnNat behind = news.nat();
         Endpoint outside = behind == null || !behind.told() ? null : behind.outside();
         List<Endpoint> direct = outside == null ? List.of(own) : List.of(own, outside);
-        Reach now = new Reach(id, key, true, direct, List.of(), news.relays());
+        Reach now = new Reach(id, true, direct, List.of(), news.relays());
         reach = reach.equals(now) ? reach : now;
     }
 
@@ -146,8 +143,9 @@ final class SimulatedPaths {
         links.forEach(
                 (peer, link) ->
                         finder.observe(
+                                peer,
                                 new PeerState(
-                                        peer,
+                                        UNUSED_KEY,
                                         PresharedKey.none(),
                                         link.at,
                                         null,
@@ -184,14 +182,14 @@ final class SimulatedPaths {
         }
     }
 
-    private void choose(PublicKey peer, Endpoint at) {
+    private void choose(NodeId peer, Endpoint at) {
         Link link = link(peer);
         link.left = link.at;
         link.leftNanos = internet.nowNanos();
         link.at = at;
     }
 
-    private long ask(PublicKey peer, Endpoint to, int hops) {
+    private long ask(NodeId peer, Endpoint to, int hops) {
         long number = counter++;
         if (!to.address().isV4()) {
             askInside(peer, number);
@@ -204,12 +202,12 @@ final class SimulatedPaths {
         return number;
     }
 
-    private void askInside(PublicKey peer, long number) {
+    private void askInside(NodeId peer, long number) {
         tunnel(
                 peer,
                 node -> {
-                    node.runIf(node.finder.askedBy(key, inside(), internet.nowNanos()));
-                    node.tunnel(key, self -> self.answered(node, number, node.inside(), own));
+                    node.runIf(node.finder.askedBy(id, inside(), internet.nowNanos()));
+                    node.tunnel(id, self -> self.answered(node, number, node.inside(), own));
                 });
     }
 
@@ -220,20 +218,20 @@ final class SimulatedPaths {
     /// @param at where the question arrived
     private void asked(SimulatedPaths by, long number, Endpoint from, Endpoint at) {
         if (at.port() == RelayOptions.PORT) {
-            forwarded.put(by.key, from);
+            forwarded.put(by.id, from);
             relayNanos = relayNanos == 0 ? internet.nowNanos() + SECOND : relayNanos;
             if (internet.nowNanos() < relayNanos) {
                 return; // its process has to start
             }
         } else {
-            runIf(finder.askedBy(by.key, from, internet.nowNanos()));
+            runIf(finder.askedBy(by.id, from, internet.nowNanos()));
             Endpoint _ = router.out(from); // the answer opens the NAT
         }
         internet.probe(at, from, node -> node.answered(this, number, at, from));
     }
 
     private void answered(SimulatedPaths by, long number, Endpoint from, Endpoint seen) {
-        runIf(finder.answered(by.key, number, from, seen, internet.nowNanos()));
+        runIf(finder.answered(by.id, number, from, seen, internet.nowNanos()));
     }
 
     /// Once for what arrives at about the same time, as the agent does.
@@ -249,19 +247,19 @@ final class SimulatedPaths {
         }
     }
 
-    private void sendData(PublicKey peer, boolean answer) {
+    private void sendData(NodeId peer, boolean answer) {
         link(peer).sent += DATAGRAM;
         tunnel(
                 peer,
                 node -> {
                     if (answer) {
-                        node.sendData(key, false);
+                        node.sendData(id, false);
                     }
                 });
     }
 
     /// Sends something through the tunnel. Who gets it learns where it came from.
-    private void tunnel(PublicKey peer, Consumer<SimulatedPaths> receive) {
+    private void tunnel(NodeId peer, Consumer<SimulatedPaths> receive) {
         Endpoint to = link(peer).at;
         if (to == null) {
             return;
@@ -273,17 +271,17 @@ final class SimulatedPaths {
                 node -> {
                     if (to.port() == RelayOptions.PORT) {
                         node.forward(this, peer, from, receive);
-                    } else if (node.key.equals(peer)) {
-                        node.hear(key, from);
+                    } else if (node.id.equals(peer)) {
+                        node.hear(id, from);
                         receive.accept(node);
                     }
                 });
     }
 
     private void forward(
-            SimulatedPaths sender, PublicKey to, Endpoint from, Consumer<SimulatedPaths> receive) {
+            SimulatedPaths sender, NodeId to, Endpoint from, Consumer<SimulatedPaths> receive) {
         Endpoint target = forwarded.get(to);
-        if (target == null || !from.equals(forwarded.get(sender.key))) {
+        if (target == null || !from.equals(forwarded.get(sender.id))) {
             return;
         }
         Endpoint relay = Endpoint.of(own.address(), RelayOptions.PORT);
@@ -291,12 +289,12 @@ final class SimulatedPaths {
                 relay,
                 target,
                 node -> {
-                    node.hear(sender.key, relay);
+                    node.hear(sender.id, relay);
                     receive.accept(node);
                 });
     }
 
-    private void hear(PublicKey peer, Endpoint from) {
+    private void hear(NodeId peer, Endpoint from) {
         Link link = link(peer);
         if (!from.equals(link.left) || internet.nowNanos() - link.leftNanos >= SECOND) {
             link.at = from;

@@ -78,12 +78,13 @@ class TunnelStepTest {
                 new TunnelStep(
                         device,
                         kernel,
+                        CLUSTER,
                         new PrivateKey(key(1)),
                         51820,
                         new TunnelKeys(identity, secret),
                         new KeyOwners(files),
                         new Paths(List.of(), _ -> 0, () -> {}),
-                        _ -> {});
+                        (_, _) -> {});
     }
 
     @Test

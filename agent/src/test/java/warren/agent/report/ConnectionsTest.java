@@ -16,16 +16,16 @@ import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.PeerCount;
-import warren.net.PublicKey;
 
 class ConnectionsTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
     private static final long NOW_NANOS = 1_000_000_000_000L;
 
     private final List<Member> members = new ArrayList<>();
-    private final Map<PublicKey, PeerWatch.Contact> contacts = new HashMap<>();
+    private final Map<NodeId, PeerWatch.Contact> contacts = new HashMap<>();
 
     /// @param handshake seconds since the last handshake; -1 for none
     /// @param asked seconds without an answer; -1 if nothing was sent
@@ -43,7 +43,7 @@ class ConnectionsTest {
                         state,
                         NOW_NANOS - 90_000_000_000L));
         contacts.put(
-                record.content().wireguardKey(),
+                record.id(),
                 new PeerWatch.Contact(
                         1,
                         1,

@@ -9,15 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import warren.agent.path.EndpointTrials;
+import warren.cluster.node.NodeId;
 import warren.net.DeviceConfig;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
+import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
@@ -31,6 +35,7 @@ class PeerPlanTest {
     private final PublicKey alpha = key(1);
     private final PublicKey beta = key(2);
     private final FakeTunnel device = new FakeTunnel();
+    private final Map<PublicKey, NodeId> ids = new HashMap<>();
     private boolean hasRoamedInside;
     private boolean holdsEndpoints = true;
     private final EndpointTrials trials =
@@ -106,7 +111,7 @@ class PeerPlanTest {
         PeerWish moved = wish(alpha, List.of(SECOND), "10.100.4.0/26");
         device.send(alpha);
         assertEquals(List.of(), settle(START.plusSeconds(2), moved), "the old one may still work");
-        trials.distrust(alpha::equals);
+        trials.distrust(id(alpha)::equals);
         assertEquals(List.of(), settle(START.plusSeconds(22), moved));
         device.send(alpha);
         assertEquals(SECOND, only(settle(START.plusSeconds(33), moved)).endpoint());
@@ -284,6 +289,7 @@ class PeerPlanTest {
         Arrays.fill(other, (byte) 9);
         PeerWish wish =
                 new PeerWish(
+                        id(alpha),
                         alpha,
                         new PresharedKey(other),
                         List.of(IpPrefix.parse("10.100.4.0/26")),
@@ -302,8 +308,14 @@ class PeerPlanTest {
     }
 
     private List<PeerConfig> changes(Instant now, PeerWish... wishes) throws IOException {
+        Map<NodeId, PeerState> byNode = new HashMap<>();
+        device.state().peers().forEach(peer -> byNode.put(id(peer.publicKey()), peer));
         return PeerPlan.changes(
-                List.of(wishes), device.state().peers(), trials, holdsEndpoints, now);
+                List.of(wishes), device.state().peers(), byNode, trials, holdsEndpoints, now);
+    }
+
+    private NodeId id(PublicKey key) {
+        return ids.computeIfAbsent(key, _ -> new NodeId(0, ids.size()));
     }
 
     private static PeerConfig only(List<PeerConfig> changes) {
@@ -311,10 +323,11 @@ class PeerPlanTest {
         return changes.getFirst();
     }
 
-    private static PeerWish wish(PublicKey key, List<Endpoint> candidates, String... allowed) {
+    private PeerWish wish(PublicKey key, List<Endpoint> candidates, String... allowed) {
         byte[] psk = new byte[32];
         Arrays.fill(psk, (byte) 7);
         return new PeerWish(
+                id(key),
                 key,
                 new PresharedKey(psk),
                 Arrays.stream(allowed).map(IpPrefix::parse).toList(),

@@ -7,22 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import warren.cluster.node.NodeId;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
 class PeerWatchTest {
-    private static final PublicKey PEER = new PublicKey(new byte[32]);
+    private static final NodeId PEER = new NodeId(0, 1);
+    private static final PublicKey KEY = new PublicKey(new byte[32]);
     private static final Instant START = Instant.parse("2026-12-17T12:00:00Z");
 
     private final PeerWatch watch = new PeerWatch();
 
     private void look(long second, long handshake, long rx, long tx) {
         Instant last = handshake < 0 ? null : START.plusSeconds(handshake);
-        PeerState peer =
-                new PeerState(PEER, PresharedKey.none(), null, last, rx, tx, 25, List.of());
-        watch.observe(List.of(peer), START.plusSeconds(second));
+        PeerState peer = new PeerState(KEY, PresharedKey.none(), null, last, rx, tx, 25, List.of());
+        watch.observe(Map.of(PEER, peer), START.plusSeconds(second));
     }
 
     private boolean isSilent(long second) {

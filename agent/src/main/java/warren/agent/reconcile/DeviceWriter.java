@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import warren.agent.config.AgentConfig;
+import warren.agent.path.EndpointTrials;
+import warren.agent.tunnel.KeyOwners;
+import warren.agent.tunnel.PeerPlan;
+import warren.agent.tunnel.PeerWish;
+import warren.agent.tunnel.Tunnel;
+import warren.cluster.node.NodeId;
+import warren.linux.errno.Errno;
+import warren.linux.netlink.NetlinkException;
+import warren.net.DeviceConfig;
+import warren.net.DeviceState;
+import warren.net.PeerConfig;
+import warren.net.PeerState;
+import warren.net.PrivateKey;
+import warren.tunnel.uapi.UapiException;
+
+/// Applies the difference between the desired and the actual configuration to the device. Confined
+/// to the reconcile loop.
+final class DeviceWriter {
+    private static final Logger LOG = System.getLogger(DeviceWriter.class.getName());
+
+    private final Tunnel tunnel;
+    private final int listenPort;
+    private final KeyOwners owners;
+    private final EndpointTrials trials;
+
+    DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners, EndpointTrials trials) {
+        this.tunnel = tunnel;
+        this.listenPort = listenPort;
+        this.owners = owners;
+        this.trials = trials;
+    }
+
+    /// @param byNode the peers of `state`
+    /// @return whether any peer was changed
+    boolean write(
+            PrivateKey privateKey,
+            List<PeerWish> wishes,
+            DeviceState state,
+            Map<NodeId, PeerState> byNode,
+            Instant now)
+            throws IOException {
+        // Also where it is as it should be: only then does a device that found its port taken
+        // say so.
+        DeviceConfig change = DeviceConfig.unchanged().withListenPort(listenPort);
+        if (!Objects.equals(privateKey, state.privateKey())) {
+            change = change.withPrivateKey(privateKey);
+        }
+        List<PeerConfig> peers = peerChanges(wishes, state.peers(), byNode, now);
+        apply(change.withPeers(peers));
+        if (!peers.isEmpty()) {
+            LOG.log(
+                    Level.DEBUG,
+                    "tunnel changed interface={0} peers={1}",
+                    tunnel.interfaceName(),
+                    peers.size());
+        }
+        return !peers.isEmpty();
+    }
+
+    private List<PeerConfig> peerChanges(
+            List<PeerWish> wishes,
+            List<PeerState> actual,
+            Map<NodeId, PeerState> byNode,
+            Instant now) {
+        List<PeerConfig> changes = new ArrayList<>();
+        List<PeerState> kept = new ArrayList<>();
+        for (PeerState peer : actual) {
+            if (owners.isAnothers(peer)) {
+                changes.add(PeerConfig.removal(peer.publicKey()));
+            } else {
+                kept.add(peer);
+            }
+        }
+        changes.addAll(
+                PeerPlan.changes(wishes, kept, byNode, trials, tunnel.holdsEndpoints(), now));
+        return changes;
+    }
+
+    private void apply(DeviceConfig change) throws IOException {
+        try {
+            tunnel.apply(change);
+        } catch (UapiException | NetlinkException e) {
+            if (errno(e) == Errno.EADDRINUSE) {
+                throw new IOException(
+                        "another program uses UDP "
+                                + listenPort
+                                + "; stop it, or choose another port in "
+                                + AgentConfig.FILE,
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static int errno(IOException refusal) {
+        return switch (refusal) {
+            case UapiException userspace -> userspace.errno();
+            case NetlinkException kernel -> kernel.errno();
+            default -> 0;
+        };
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.tunnel.Tunnel;
+import warren.linux.route.Link;
+import warren.net.DeviceState;
+import warren.net.PrivateKey;
+
+/// Manages the ownership of the tunnel's network interface. Confined to the reconcile loop.
+final class TunnelLink {
+    private static final Logger LOG = System.getLogger(TunnelLink.class.getName());
+
+    /// The kinds of link that a tunnel of ours can be, see [Tunnel#kind()].
+    private static final List<String> TUNNEL_KINDS = List.of("tun", "wireguard");
+
+    private final Tunnel tunnel;
+    private final Kernel kernel;
+
+    TunnelLink(Tunnel tunnel, Kernel kernel) {
+        this.tunnel = tunnel;
+        this.kernel = kernel;
+    }
+
+    /// Removes former tunnels, and fails if another program's interface has the tunnel's name.
+    void prepare(Snapshot snapshot, PrivateKey privateKey) throws IOException {
+        removeFormer(snapshot);
+        Link before = snapshot.link(tunnel.interfaceName());
+        if (before != null
+                && !Snapshot.isOurs(before)
+                && !tunnel.isStarting()
+                && !holdsOurKey(privateKey)) {
+            throw new IOException(
+                    "interface "
+                            + before.name()
+                            + " already exists and is not Warren's; remove it, or restart the agent"
+                            + " to use another name");
+        }
+    }
+
+    /// Marks the running tunnel's interface as Warren's and returns it.
+    Link mark(Snapshot snapshot, Tunnel.Found found) throws IOException {
+        Link before = snapshot.link(tunnel.interfaceName());
+        if (before != null && found == Tunnel.Found.RUNNING && Snapshot.isOurs(before)) {
+            return before;
+        }
+        Link link = kernel.snapshot().link(tunnel.interfaceName());
+        if (link == null) {
+            throw new IOException(
+                    "interface "
+                            + tunnel.interfaceName()
+                            + " is missing although its device is running");
+        }
+        if (!Snapshot.isOurs(link)) {
+            kernel.apply(new Change.SetLink(link.index(), NodeNetwork.marked()));
+        }
+        return link;
+    }
+
+    /// Removes tunnels of ours with other names, as after the setting was changed. The device of
+    /// one ends with its interface.
+    private void removeFormer(Snapshot snapshot) throws IOException {
+        for (Link link : snapshot.links()) {
+            boolean former =
+                    Snapshot.isOurs(link)
+                            && TUNNEL_KINDS.contains(String.valueOf(link.kind()))
+                            && !link.name().equals(tunnel.interfaceName());
+            if (former) {
+                kernel.apply(new Change.DeleteLink(link.index()));
+                LOG.log(Level.INFO, "former tunnel removed interface={0}", link.name());
+            }
+        }
+    }
+
+    private boolean holdsOurKey(PrivateKey privateKey) {
+        try {
+            DeviceState state = tunnel.state();
+            boolean ours = Objects.equals(privateKey, state.privateKey());
+            state.destroy();
+            return ours;
+        } catch (IOException _) {
+            // Nobody answers for the interface: it is not one of our devices.
+            return false;
+        }
+    }
+}
