@@ -7,7 +7,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,21 +29,15 @@ import warren.agent.member.Ownership;
 import warren.agent.names.Names;
 import warren.agent.path.PathNews;
 import warren.agent.path.Paths;
-import warren.agent.path.Reach;
-import warren.agent.path.Way;
 import warren.agent.path.Ways;
 import warren.agent.probe.Prober;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.address.AddressPlan;
-import warren.cluster.node.Claim;
-import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.node.RecordBudget;
 import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
@@ -56,22 +49,6 @@ import warren.net.IpPrefix;
 /// runs when something changed, and twice a minute in any case, so nothing depends on an event.
 public final class Reconciler {
     private static final Logger LOG = System.getLogger(Reconciler.class.getName());
-
-    /// How late a change is mended whose event was lost, or never sent, as of a setting in
-    /// `/proc/sys`. A pass over 49 peers costs some 10 ms: most of what an idle agent does.
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    /// How often it is asked whether what was tried works, and who does not answer.
-    private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private static final long BUSY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// How often it is asked whether the guard stands: one question to the kernel, below 0.1 ms.
-    private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /// News in a burst cause one pass, not hundreds.
-    private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// A pass may have to start the tunnel's process.
     private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -106,17 +83,12 @@ public final class Reconciler {
     private final Containers containers;
     private final PacketFilter filter;
     private final Paths paths;
-    private final List<IpPrefix> overlay;
-
-    // Owned by the loop.
-    private long lastPassNanos;
-    private long nextPassNanos;
-    private long nextTrialNanos;
+    private final PassSchedule schedule;
+    private final RecordPublisher publisher;
+    private final PathSelector selector;
+    private final ReconcileStatus status;
 
     // Published to all.
-    private volatile List<String> problems = List.of();
-    private volatile Ways ways = Ways.NONE;
-    private volatile boolean reachable = true;
     private volatile List<Container> attached;
     private volatile AddressUse use = AddressUse.NONE;
 
@@ -124,9 +96,7 @@ public final class Reconciler {
         this.parts = parts;
         this.host = parts.host();
         this.loop = host.loop("reconcile", this::duty);
-        this.nextPassNanos = host.nanoTime();
-        this.nextTrialNanos = nextPassNanos;
-        this.lastPassNanos = nextPassNanos - GAP_NANOS;
+        this.schedule = new PassSchedule(host.nanoTime());
         this.kernel = parts.kernel();
         this.filter = parts.filter();
         this.containers = parts.containers();
@@ -143,11 +113,14 @@ public final class Reconciler {
         this.network = new KernelStep(parts, tunnel, vxlan);
         this.gossip = gossip;
         this.attached = List.copyOf(containers.all());
-        this.overlay = NodeAddress.inside(parts.node().cluster());
+        this.publisher = new RecordPublisher(parts, gossip, vxlan);
+        this.selector = new PathSelector(paths, parts.prober(), containers);
+        this.status =
+                new ReconcileStatus(tunnel, filter, NodeAddress.inside(parts.node().cluster()));
     }
 
     public void start() {
-        containers.limitClaims(claims -> recordExcess(claims, vxlan.trusted()));
+        containers.limitClaims(claims -> publisher.recordExcess(claims, vxlan.trusted()));
         loop.start();
     }
 
@@ -158,48 +131,27 @@ public final class Reconciler {
 
     /// Asks for a pass soon. Called from any thread.
     public void wake() {
-        loop.offer(
-                () -> {
-                    long soon = laterOf(host.nanoTime(), lastPassNanos + GAP_NANOS);
-                    nextPassNanos = earlierOf(nextPassNanos, soon);
-                    loop.dueBy(soon);
-                });
-    }
-
-    private static long earlierOf(long one, long other) {
-        return one - other < 0 ? one : other;
-    }
-
-    private static long laterOf(long one, long other) {
-        return one - other > 0 ? one : other;
+        loop.offer(() -> loop.dueBy(schedule.requestPass(host.nanoTime())));
     }
 
     /// What the last pass could not get done.
     List<String> lastProblems() {
-        return problems;
+        return status.lastProblems();
     }
 
     /// What the agent cannot get done now, one sentence each.
     public List<String> problems() {
-        List<String> now = new ArrayList<>(problems);
-        if (now.isEmpty() && tunnel.isStarting()) {
-            now.add("the tunnel is starting, and traffic waits for it");
-        }
-        String complaint = filter.complaint(overlay);
-        if (complaint != null) {
-            now.add(complaint);
-        }
-        return now;
+        return status.problems();
     }
 
     /// Whether this node has an address to tell others.
     public boolean isReachable() {
-        return reachable;
+        return publisher.isReachable();
     }
 
     /// How each peer is reached, as the last pass found it.
     public Ways ways() {
-        return ways;
+        return selector.ways();
     }
 
     /// Blocks the calling thread; not for the loop.
@@ -229,14 +181,12 @@ public final class Reconciler {
                                     .change(
                                             change,
                                             new HostNetwork(now),
-                                            subnets -> recordExcess(containers.claims(), subnets));
+                                            subnets ->
+                                                    publisher.recordExcess(
+                                                            containers.claims(), subnets));
                     return secure(now, host.nanoTime());
                 },
                 PATIENCE);
-    }
-
-    private int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {
-        return RecordBudget.excess(gossip.wanted().withClaims(claims).withTrusted(trusted));
     }
 
     /// Asks something of what the loop owns.
@@ -285,10 +235,10 @@ public final class Reconciler {
     }
 
     private long duty(long nowNanos) throws IOException {
-        if (nextPassNanos - nowNanos <= 0 || !filter.isGuarded() || tunnel.isReplacing()) {
+        if (schedule.isPassDue(nowNanos) || !filter.isGuarded() || tunnel.isReplacing()) {
             pass(nowNanos);
-            nextTrialNanos = host.nanoTime() + lookNanos(0);
-        } else if (nextTrialNanos - nowNanos <= 0) {
+            schedule.checkEnded(parts.prober().isBusy(), 0, host.nanoTime());
+        } else if (schedule.isCheckDue(nowNanos)) {
             if (!filter.isOpen() || paths.hasNews()) {
                 pass(nowNanos);
             } else if (tunnel.isTrying(host.instant())) {
@@ -296,29 +246,14 @@ public final class Reconciler {
             } else {
                 tunnel.look(host.instant());
             }
-            nextTrialNanos = host.nanoTime() + lookNanos(host.nanoTime() - nowNanos);
+            schedule.checkEnded(
+                    parts.prober().isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }
-        return earlierOf(nextPassNanos, nowNanos + GUARD_NANOS);
-    }
-
-    /// The pause between looks at the peers: short while packets flow, so that a dead path is
-    /// noticed soon, but never so short that looking takes more than a fiftieth of the time.
-    private long lookNanos(long tookNanos) {
-        return parts.prober().isBusy()
-                ? Math.clamp(50 * tookNanos, BUSY_LOOK_NANOS, TRIAL_NANOS)
-                : TRIAL_NANOS;
-    }
-
-    /// How long everything may stay as it is. The node's own address is waited for: a claim has to
-    /// become known first. So is whose a disputed key is.
-    private long pauseNanos() {
-        boolean waiting = containers.hostAddress() == null || tunnel.isUndecided();
-        return waiting ? TRIAL_NANOS : PERIOD_NANOS;
+        return schedule.dueNanos(nowNanos);
     }
 
     /// One pass; whether everything is as it should be now.
     private boolean pass(long nowNanos) {
-        lastPassNanos = nowNanos;
         List<String> found = new ArrayList<>();
         try {
             reconcile(nowNanos, found);
@@ -330,27 +265,11 @@ public final class Reconciler {
         }
         attached = List.copyOf(containers.all());
         parts.names().update(attached, containers.hostAddress());
-        lastPassNanos = host.nanoTime();
-        boolean wasFine = problems.isEmpty();
-        report(found);
-        boolean done = found.isEmpty();
-        // What fails for the first time often helps itself at once, as a process that is ending.
-        nextPassNanos = lastPassNanos + (done ? pauseNanos() : wasFine ? GAP_NANOS : RETRY_NANOS);
-        loop.dueBy(nextPassNanos);
-        return done;
-    }
-
-    private void report(List<String> found) {
-        List<String> before = problems;
-        problems = List.copyOf(found);
-        for (String problem : found) {
-            if (!before.contains(problem)) {
-                LOG.log(Level.WARNING, "problem detected: {0}", problem);
-            }
-        }
-        if (found.isEmpty() && !before.isEmpty()) {
-            LOG.log(Level.INFO, "all problems are resolved");
-        }
+        status.report(found);
+        // The node's own claim has to spread, and a disputed key needs a handshake.
+        boolean waiting = containers.hostAddress() == null || tunnel.isUndecided();
+        loop.dueBy(schedule.passEnded(found.isEmpty(), waiting, host.nanoTime()));
+        return found.isEmpty();
     }
 
     private void reconcile(long nowNanos, List<String> found) throws IOException {
@@ -370,8 +289,9 @@ public final class Reconciler {
         Snapshot snapshot = before.links().contains(link) ? before : kernel.snapshot();
         HostNetwork underlay = new HostNetwork(snapshot);
         settle(nowNanos, found);
-        announce(underlay);
-        findWays(facts, underlay, nowNanos);
+        publisher.publish(underlay);
+        selector.select(gossip.view().own(), facts, underlay, nowNanos);
+        Ways ways = selector.ways();
         tunnel.useSecrets(gossip.standing().secrets());
         tunnel.apply(tunnel.wishes(facts, ways.all(), nowNanos), host.instant());
         containers.sweep(snapshot.links().stream().map(Link::name).toList(), ways.mtu());
@@ -381,7 +301,7 @@ public final class Reconciler {
     /// Sees to it that nothing arrives or leaves unencrypted except what may.
     private Ownership secure(Snapshot before, long nowNanos) throws IOException {
         Ownership facts = Ownership.of(parts.node().cluster(), gossip.view());
-        vxlan.look(facts, before, endpoints(new HostNetwork(before)), nowNanos);
+        vxlan.look(facts, before, publisher.endpoints(new HostNetwork(before)), nowNanos);
         network.guard(before);
         return facts;
     }
@@ -415,61 +335,13 @@ public final class Reconciler {
         return use;
     }
 
-    /// Publishes what our record should say now, where it says something else.
-    private void announce(HostNetwork underlay) {
-        List<HostPort> endpoints = endpoints(underlay);
-        List<IpPrefix> trusted = vxlan.trusted();
-        reachable = !endpoints.isEmpty();
-        var claims = containers.claims();
-        PathNews found = parts.prober().news();
-        gossip.publish(
-                content -> {
-                    NodeContent next = content.withClaims(claims).withTrusted(trusted);
-                    if (!found.equals(PathNews.NONE)) { // nobody was asked yet
-                        next = next.withRelays(found.relays());
-                    }
-                    // Without any address for a moment, as while a link flaps, the old ones stay.
-                    return endpoints.isEmpty() ? next : next.withEndpoints(endpoints);
-                });
-    }
-
     /// What is known of the paths. Called from any thread.
     public PathNews paths() {
         return parts.prober().news();
     }
 
-    private List<HostPort> endpoints(HostNetwork underlay) {
-        List<HostPort> said = parts.node().settings().endpoints();
-        return paths.withOutside(
-                said, Paths.announced(said, underlay, overlay, parts.config().tunnelPort()));
-    }
-
-    /// The same between passes. Called on the loop.
+    /// Publishes this node's record between passes. Called on the loop.
     void announce() throws IOException {
-        announce(new HostNetwork(kernel.snapshot()));
-    }
-
-    /// Containers may send what the widest way takes; routes say where less is taken.
-    private void findWays(Ownership facts, HostNetwork underlay, long nowNanos) {
-        Map<NodeId, Way> found = new HashMap<>();
-        List<Reach> reaches = new ArrayList<>();
-        Map<NodeId, IpAddress> near = new HashMap<>();
-        for (Member member : facts.expected()) {
-            Reach reach = paths.reach(member, underlay, nowNanos);
-            reaches.add(reach);
-            IpAddress address = paths.near(member.record());
-            if (address != null) {
-                near.put(reach.id(), address);
-            }
-            found.put(member.id(), paths.to(member, reach, underlay, nowNanos));
-        }
-        NodeRecord own = gossip.view().own();
-        parts.prober().know(own.id(), own.content().relays(), reaches, near, underlay);
-        Ways next = Ways.of(found, HostNetwork.tunnelMtu(underlay.mtuOfLinks()));
-        if (next.mtu() != ways.mtu()) {
-            LOG.log(Level.INFO, "mtu chosen mtu={0}", next.mtu());
-            containers.resize(next.mtu());
-        }
-        ways = next;
+        publisher.publish(new HostNetwork(kernel.snapshot()));
     }
 }

@@ -118,6 +118,27 @@ class PeerPlanTest {
     }
 
     @Test
+    void aNewKeyKeepsTheRoamedEndpointOfAnIdlePeer() throws IOException {
+        ids.put(beta, id(alpha));
+        settle(START, wish(alpha, List.of(FIRST), "10.100.4.0/26"));
+        device.roam(alpha, ROAMED, START);
+        settle(START.plusSeconds(3600), wish(beta, List.of(FIRST), "10.100.4.0/26"));
+        assertEquals(ROAMED, device.endpoint(beta));
+    }
+
+    @Test
+    void aNewKeyContinuesTheEndpointTrial() throws IOException {
+        ids.put(beta, id(alpha));
+        settle(START, wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26"));
+        device.send(alpha);
+        PeerWish renewed = wish(beta, List.of(FIRST, SECOND), "10.100.4.0/26");
+        settle(START.plusSeconds(8), renewed);
+        assertEquals(FIRST, device.endpoint(beta));
+        settle(START.plusSeconds(11), renewed);
+        assertEquals(SECOND, device.endpoint(beta));
+    }
+
+    @Test
     void aDeviceMadeAnewSendsAtOnceWhereItsPeersWere() throws IOException {
         PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish, wish(beta, List.of(SECOND), "10.100.5.0/26"));

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.util.List;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.member.GossipLoop;
+import warren.agent.path.PathNews;
+import warren.agent.path.Paths;
+import warren.cluster.node.Claim;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.RecordBudget;
+import warren.net.IpPrefix;
+
+/// Keeps the endpoints, claims, trusted subnets and relays in this node's record current. Confined
+/// to the reconcile loop, except for [#isReachable].
+final class RecordPublisher {
+    private final Reconciler.Parts parts;
+    private final GossipLoop gossip;
+    private final VxlanStep vxlan;
+    private final List<IpPrefix> overlay;
+    private volatile boolean reachable = true;
+
+    RecordPublisher(Reconciler.Parts parts, GossipLoop gossip, VxlanStep vxlan) {
+        this.parts = parts;
+        this.gossip = gossip;
+        this.vxlan = vxlan;
+        this.overlay = NodeAddress.inside(parts.node().cluster());
+    }
+
+    /// Publishes what our record should say now, where it says something else.
+    void publish(HostNetwork underlay) {
+        List<HostPort> endpoints = endpoints(underlay);
+        List<IpPrefix> trusted = vxlan.trusted();
+        reachable = !endpoints.isEmpty();
+        var claims = parts.containers().claims();
+        PathNews found = parts.prober().news();
+        gossip.publish(
+                content -> {
+                    NodeContent next = content.withClaims(claims).withTrusted(trusted);
+                    if (!found.equals(PathNews.NONE)) { // nobody was asked yet
+                        next = next.withRelays(found.relays());
+                    }
+                    // Without any address for a moment, as while a link flaps, the old ones stay.
+                    return endpoints.isEmpty() ? next : next.withEndpoints(endpoints);
+                });
+    }
+
+    List<HostPort> endpoints(HostNetwork underlay) {
+        List<HostPort> said = parts.node().settings().endpoints();
+        return parts.paths()
+                .withOutside(
+                        said,
+                        Paths.announced(said, underlay, overlay, parts.config().tunnelPort()));
+    }
+
+    int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {
+        return RecordBudget.excess(gossip.wanted().withClaims(claims).withTrusted(trusted));
+    }
+
+    boolean isReachable() {
+        return reachable;
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.probe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.host.MemoryHost;
+import warren.agent.host.MemoryNetwork;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.path.PathNews;
+import warren.agent.path.Reach;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.NodeId;
+import warren.net.DeviceConfig;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PresharedKey;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// Three nodes probe each other. `a` reaches `relay` directly and `b` only through it.
+class KeyChangeTest {
+    private static final int PORT = 51820;
+
+    private final MemoryNetwork network = new MemoryNetwork(1);
+    private final List<Node> nodes = new ArrayList<>();
+    private final Random random = new Random(1);
+    @TempDir private Path directory;
+    private Node a;
+    private Node b;
+    private Node relay;
+
+    private final class Node {
+        final MemoryHost host = network.add();
+        final NodeId id = new NodeId(0, nodes.size() + 1);
+        final Endpoint endpoint = Endpoint.of(host.address(), PORT);
+        final Path files = directory.resolve(id.toString());
+        final Prober prober = new Prober(host, TestNodes.CLUSTER, files, 500, () -> {});
+        final Map<NodeId, Endpoint> chosen = new HashMap<>();
+        PublicKey key;
+
+        /// What each peer has exchanged with this node under its current key.
+        long bytes;
+
+        Node() throws IOException {
+            var _ = host.tunnel().ensure();
+            changeKey();
+            prober.start();
+            nodes.add(this);
+        }
+
+        void changeKey() throws IOException {
+            byte[] drawn = new byte[32];
+            random.nextBytes(drawn);
+            PrivateKey secret = new PrivateKey(drawn);
+            key = new X25519().publicKey(secret);
+            bytes = 0;
+            host.tunnel()
+                    .apply(DeviceConfig.unchanged().withListenPort(PORT).withPrivateKey(secret));
+        }
+
+        void reconcile() throws IOException {
+            List<Reach> members = new ArrayList<>();
+            Map<NodeId, PeerState> states = new HashMap<>();
+            for (Node peer : nodes) {
+                if (peer != this) {
+                    members.add(
+                            new Reach(
+                                    peer.id,
+                                    true,
+                                    List.of(peer.endpoint),
+                                    List.of(),
+                                    peer.prober.news().relays()));
+                    states.put(peer.id, state(peer));
+                }
+            }
+            Map<NodeId, IpAddress> near =
+                    this == a ? Map.of(relay.id, relay.host.address()) : Map.of();
+            prober.know(id, List.of(), members, near, new HostNetwork(host.kernel().snapshot()));
+            prober.observe(host.tunnel().state(), states);
+        }
+
+        PeerState state(Node peer) {
+            Endpoint choice = prober.takeChoice(peer.id);
+            if (choice != null) {
+                chosen.put(peer.id, choice);
+            }
+            Endpoint at = chosen.getOrDefault(peer.id, peer.endpoint);
+            boolean works = this == relay || at.address().equals(relay.host.address());
+            return new PeerState(
+                    peer.key,
+                    PresharedKey.none(),
+                    at,
+                    null,
+                    works ? peer.bytes : 0,
+                    peer.bytes,
+                    0,
+                    List.of());
+        }
+    }
+
+    @BeforeEach
+    void findPaths() throws IOException {
+        a = new Node();
+        b = new Node();
+        relay = new Node();
+        network.narrow(1400);
+        connect();
+        pass(30);
+    }
+
+    private void connect() {
+        network.connect((from, to) -> from == relay.host || to == relay.host);
+    }
+
+    private void pass(int seconds) throws IOException {
+        for (int i = 0; i < seconds; i++) {
+            for (Node node : nodes) {
+                node.reconcile();
+            }
+            nodes.forEach(node -> node.bytes += 10_000);
+            network.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void ownKeyChangeKeepsPathMtuAndRelay() throws IOException {
+        assertKeptAfterKeyChange(List.of(a));
+    }
+
+    @Test
+    void peerKeyChangeKeepsPathMtuAndRelay() throws IOException {
+        assertKeptAfterKeyChange(List.of(b, relay));
+    }
+
+    @Test
+    void simultaneousKeyChangesKeepPathMtuAndRelay() throws IOException {
+        assertKeptAfterKeyChange(nodes);
+    }
+
+    private void assertKeptAfterKeyChange(List<Node> changing) throws IOException {
+        PathNews before = a.prober.news();
+        assertEquals(relay.id, before.paths().get(b.id).relay());
+
+        network.connect((_, _) -> false); // so that lost state cannot be rediscovered
+        for (Node node : changing) {
+            node.changeKey();
+        }
+        pass(1);
+        assertEquals(before, a.prober.news());
+        assertEquals(1400, a.prober.mtu(relay.id));
+        assertTrue(a.prober.takesVxlan(relay.id));
+        assertEquals(
+                Set.of(
+                        "limit 500",
+                        a.key.toBase64() + " " + a.endpoint,
+                        b.key.toBase64() + " " + b.endpoint),
+                Set.copyOf(Files.readAllLines(relay.files.resolve("members"))));
+
+        connect();
+        network.narrow(1380);
+        pass(30);
+        assertEquals(1380, a.prober.mtu(relay.id), "probes work with the new keys");
+        assertEquals(relay.id, a.prober.news().paths().get(b.id).relay());
+    }
+}
