@@ -64,7 +64,19 @@ final class SecretCommand {
         facts.add(
                 "evicted",
                 String.join(", ", status.evicted().stream().map(SecretCommand::name).toList()));
+        SecretStatus.Schedule schedule = status.schedule();
+        facts.add("rotation", schedule == null ? "not scheduled on this node" : describe(schedule));
         facts.print(console.out());
+    }
+
+    static String describe(SecretStatus.Schedule schedule) {
+        String every = "every " + Quantity.age(schedule.intervalSeconds());
+        long overdue = schedule.ageSeconds() - schedule.intervalSeconds();
+        if (schedule.waiting() != null && overdue >= 0) {
+            return every + ", overdue by " + Quantity.age(overdue) + ": " + schedule.waiting();
+        }
+        String due = every + ", due in " + Quantity.age(schedule.dueInSeconds());
+        return schedule.waiting() == null ? due : due + ", but " + schedule.waiting();
     }
 
     private static List<SecretStatus.Waiting> some(SecretStatus status, boolean alive) {

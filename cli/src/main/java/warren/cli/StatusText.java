@@ -86,6 +86,10 @@ final class StatusText {
         SecretStatus secret = status.secret();
         if (secret != null) {
             facts.add("secret", secret(secret));
+            SecretStatus.Schedule schedule = secret.schedule();
+            if (schedule != null) {
+                facts.add("secret rotation", SecretCommand.describe(schedule));
+            }
         }
         facts.print(out);
         if (!status.containers().isEmpty()) {

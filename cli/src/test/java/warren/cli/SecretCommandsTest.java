@@ -10,11 +10,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.ControlClient;
+import warren.control.SecretStatus;
 
 final class SecretCommandsTest {
     private static final String DONE =
@@ -67,6 +71,22 @@ final class SecretCommandsTest {
         assertTrue(text(out).contains("slow"), text(out));
         assertTrue(text(out).contains("bad (bb)"), text(out));
         assertEquals(2, warren("secret", "show"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, , 'every 10 min, due in 5 min'",
+        "0, cannot reach b, 'every 10 min, due in 5 min, but cannot reach b'",
+        "630, cannot reach b, 'every 10 min, overdue by 30 s: cannot reach b'"
+    })
+    void theStatusShowsTheSchedule(long age, String waiting, String expected) {
+        var schedule = new SecretStatus.Schedule(600, age, 300, waiting);
+        agent.answer(
+                "/v1/secret",
+                200,
+                new SecretStatus(1, 1, 1, List.of(), List.of(), schedule).jsonText());
+        assertEquals(0, warren("secret", "status"));
+        assertTrue(text(out).endsWith("rotation  " + expected + "\n"), text(out));
     }
 
     @Test

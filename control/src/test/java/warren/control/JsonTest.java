@@ -65,7 +65,7 @@ class JsonTest {
                         + "\"problems\":[\"a problem\"],"
                         + "\"secret\":{\"epoch\":2,\"alive\":3,\"ready\":2,"
                         + "\"waiting\":[{\"name\":\"b\",\"id\":\"00\",\"alive\":true}],"
-                        + "\"evicted\":[{\"name\":\"x\",\"id\":\"01\"}]},"
+                        + "\"evicted\":[{\"name\":\"x\",\"id\":\"01\"}],\"schedule\":null},"
                         + "\"peers\":{\"total\":9,\"connected\":7,\"idle\":1},"
                         + "\"unencrypted\":[\"b\"],"
                         + "\"peerVersions\":[]}",

@@ -230,6 +230,19 @@ public final class GossipLoop {
         loop.run(() -> draw(fresh -> gossip.rotate(fresh, host.nanoTime())), PATIENCE);
     }
 
+    /// Rotates unless the secret with this tag has been replaced, even by one that is not saved
+    /// yet.
+    void rotateIfNewest(int tag) throws IOException {
+        loop.run(
+                () -> {
+                    if (gossip.epochs().getFirst().tag() == tag) {
+                        LOG.log(Level.INFO, "rotating the cluster secret on schedule");
+                        rotate();
+                    }
+                },
+                PATIENCE);
+    }
+
     /// Evicts a node and creates a new secret, which that node does not get.
     public void evict(NodeId id, String name) throws IOException {
         loop.run(() -> draw(fresh -> gossip.evict(id, name, fresh, host.nanoTime())), PATIENCE);

@@ -63,6 +63,7 @@ final class JoinedNode implements AutoCloseable {
             joined.events = host.watch(joined.parts.reconciler::wake);
             joined.parts.gossip.start();
             joined.parts.prober.start();
+            joined.parts.secretRotator.start();
         } catch (IOException e) {
             try {
                 joined.close();
@@ -110,6 +111,7 @@ final class JoinedNode implements AutoCloseable {
                 parts.plug;
                 Closeable _ = ending(parts.prober::stop);
                 Closeable _ = ending(parts.gossip::stop);
+                Closeable _ = ending(parts.secretRotator::stop);
                 parts.names;
                 Closeable _ = ending(parts.reconciler::stop);
                 Closeable _ = events;
@@ -180,6 +182,7 @@ final class JoinedNode implements AutoCloseable {
         for (Container container : attached) {
             parts.attachments.detach(container.name());
         }
+        ending(parts.secretRotator::stop).close();
         parts.gossip.leave();
         try {
             parts.host.sleep(FAREWELL_NANOS);

@@ -17,6 +17,7 @@ import warren.agent.member.JoinDialer;
 import warren.agent.member.MemberListener;
 import warren.agent.member.PendingPeerDialer;
 import warren.agent.member.Rejoiner;
+import warren.agent.member.SecretRotator;
 import warren.agent.names.Names;
 import warren.agent.network.NamedNetworks;
 import warren.agent.path.Paths;
@@ -63,6 +64,7 @@ final class NodeParts {
     final Rejoiner rejoiner;
     final PendingPeerDialer pendingDialer;
     final JoinDesk desk;
+    final SecretRotator secretRotator;
     final StatusReport report;
     final Inquiries inquiries;
 
@@ -151,7 +153,10 @@ final class NodeParts {
         this.pendingDialer = new PendingPeerDialer(host, gossip, back);
         containers.avoid(gossip::pendingPeers);
         this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener());
-        this.report = new StatusReport(host, node, gossip, reconciler);
+        this.secretRotator =
+                new SecretRotator(
+                        host, files, gossip, config.services().secretRotation().orElse(null));
+        this.report = new StatusReport(host, node, gossip, reconciler, secretRotator);
         this.inquiries =
                 new Inquiries(
                         new Inquiries.Parts(

@@ -18,6 +18,7 @@ import warren.agent.container.Container;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Ownership;
+import warren.agent.member.SecretRotator;
 import warren.agent.member.Standing;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TunnelStep;
@@ -54,12 +55,19 @@ public final class StatusReport {
     private final SavedNode node;
     private final GossipLoop gossip;
     private final Reconciler reconciler;
+    private final SecretRotator secretRotator;
 
-    public StatusReport(Host host, SavedNode node, GossipLoop gossip, Reconciler reconciler) {
+    public StatusReport(
+            Host host,
+            SavedNode node,
+            GossipLoop gossip,
+            Reconciler reconciler,
+            SecretRotator secretRotator) {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
         this.reconciler = reconciler;
+        this.secretRotator = secretRotator;
     }
 
     public Membership membership() {
@@ -167,7 +175,8 @@ public final class StatusReport {
                         .map(each -> new NodeRef(each.name(), each.evicted().toString()))
                         .distinct()
                         .toList();
-        return new SecretStatus(standing.newest().number(), alive + 1, waiting, evicted);
+        return new SecretStatus(standing.newest().number(), alive + 1, waiting, evicted)
+                .withSchedule(secretRotator.status());
     }
 
     private List<ContainerStatus> containers() {

@@ -39,6 +39,7 @@ import warren.net.PublicKey;
 /// | `identity`        | the Ed25519 seed                            | init, join              |
 /// | `wireguard.key`   | the tunnel's key, as `wg genkey` prints it  | init, join, clock watch |
 /// | `secrets`         | the cluster secrets and the evictions       | init, join, gossip loop |
+/// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
 /// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
@@ -65,6 +66,7 @@ public final class NodeFiles {
     public static final String IDENTITY = "identity";
     public static final String TUNNEL_KEY = "wireguard.key";
     public static final String SECRETS = "secrets";
+    public static final String SECRET_AGE = "secret-age";
     public static final String SETTINGS = "node.json";
     public static final String RECORDS = "records";
     private static final String NAMES = "names";
@@ -262,6 +264,7 @@ public final class NodeFiles {
                         IDENTITY,
                         TUNNEL_KEY,
                         SECRETS,
+                        SECRET_AGE,
                         SETTINGS,
                         ADDRESSES,
                         NAMES,

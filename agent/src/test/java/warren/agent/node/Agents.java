@@ -181,6 +181,7 @@ final class Agents implements AutoCloseable {
     final class Agent {
         private final String name;
         private final MemoryHost host = network.add();
+        private AgentConfig config = AgentConfig.standard();
         private Daemon daemon;
         private @Nullable IpAddress container;
 
@@ -193,7 +194,6 @@ final class Agents implements AutoCloseable {
 
         private Daemon newDaemon() {
             Path state = directory.resolve(name);
-            AgentConfig config = AgentConfig.standard();
             return new Daemon(host, config, new NodeFiles(StateDirectory.open(state)));
         }
 
@@ -281,6 +281,14 @@ final class Agents implements AutoCloseable {
         SavedNode saved() throws IOException {
             NodeFiles files = new NodeFiles(StateDirectory.open(directory.resolve(name)));
             return Objects.requireNonNull(files.load());
+        }
+
+        /// Restarts the agent with this content of `agent.conf`.
+        void configure(String settings) throws IOException {
+            config =
+                    AgentConfig.load(
+                            Files.writeString(directory.resolve(name + ".conf"), settings));
+            restart();
         }
 
         void restart() throws IOException {

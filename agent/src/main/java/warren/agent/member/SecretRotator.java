@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.loop.Loop;
+import warren.agent.store.NodeFiles;
+import warren.cluster.secret.SecretSchedule;
+import warren.cluster.store.PendingPeer;
+import warren.control.SecretStatus;
+
+/// The thread `secret-rotation`, which carries out a [SecretSchedule]. Thread-safe.
+public final class SecretRotator {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private final SecretAgeFile file;
+    private final @Nullable Duration interval;
+    private final Loop loop;
+    private @Nullable SecretSchedule schedule;
+    private volatile SecretStatus.@Nullable Schedule status;
+
+    /// @param interval null if scheduled rotation is off
+    public SecretRotator(
+            Host host, NodeFiles files, GossipLoop gossip, @Nullable Duration interval) {
+        this.host = host;
+        this.gossip = gossip;
+        this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
+        this.interval = interval;
+        this.loop = host.loop("secret-rotation", this::duty);
+    }
+
+    /// Call it once, after gossip has started.
+    public void start() throws IOException {
+        if (interval == null) {
+            return;
+        }
+        int tag = gossip.standing().newest().tag();
+        Duration age = file.load(tag, host.instant());
+        schedule =
+                new SecretSchedule(gossip.view().own().id(), interval, tag, age, host.nanoTime());
+        check(host.nanoTime());
+        loop.start();
+    }
+
+    public void stop() throws InterruptedException {
+        if (loop.isRunning()) {
+            loop.stop(PATIENCE);
+        }
+    }
+
+    /// Null if scheduled rotation is off.
+    public SecretStatus.@Nullable Schedule status() {
+        return status;
+    }
+
+    private long duty(long nowNanos) throws IOException {
+        check(nowNanos);
+        return nowNanos + SecretSchedule.TICK_NANOS;
+    }
+
+    private void check(long nowNanos) throws IOException {
+        int tag = gossip.standing().newest().tag();
+        List<String> missing = gossip.pendingPeers().stream().map(PendingPeer::name).toList();
+        SecretSchedule.Decision decision =
+                Objects.requireNonNull(schedule)
+                        .advance(tag, gossip.view().members(), missing, nowNanos);
+        Duration age = schedule.age(nowNanos);
+        status =
+                new SecretStatus.Schedule(
+                        Objects.requireNonNull(interval).toSeconds(),
+                        age.toSeconds(),
+                        decision.dueIn().toSeconds(),
+                        decision.waiting());
+        file.update(tag, age, host.instant());
+        if (decision.shouldRotate()) {
+            gossip.rotateIfNewest(tag);
+        }
+    }
+}
