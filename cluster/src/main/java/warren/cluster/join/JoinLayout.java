@@ -19,6 +19,7 @@ final class JoinLayout {
     static final int FRAME_ANSWER = 2;
     static final int FRAME_REFUSED = 3;
     static final int FRAME_SEALED = 4;
+    static final int FRAME_REDEEM = 5;
 
     static final int MESSAGE_PRESENT = 1;
     static final int MESSAGE_WELCOME = 2;
@@ -43,6 +44,9 @@ final class JoinLayout {
     static final int NETWORK_LENGTH = 4 + 1;
 
     static final int ANSWER_LENGTH = HANDSHAKE_LENGTH + NETWORK_LENGTH;
+
+    /// A HELLO with an invitation ID: the longest frame before authentication.
+    static final int REDEEM_LENGTH = HANDSHAKE_LENGTH + Long.BYTES;
 
     static final int REFUSED_LENGTH = 2;
 

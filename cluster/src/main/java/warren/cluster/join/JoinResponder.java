@@ -78,6 +78,10 @@ public final class JoinResponder implements AutoCloseable {
     private State state = State.HELLO;
     private byte[] handshakeHash = {};
     private Gate gate = _ -> true;
+    private @Nullable InvitationIssuer issuer;
+
+    /// Handles the frames instead of this class if the first one was REDEEM.
+    private @Nullable RedemptionResponder redemption;
 
     /// The secret that the newcomer proved; null before a genuine HELLO.
     private @Nullable ClusterSecret proved;
@@ -111,6 +115,11 @@ public final class JoinResponder implements AutoCloseable {
     /// Limits how many exchanges continue. Call it before the first bytes.
     public void limit(Gate by) {
         gate = by;
+    }
+
+    /// Also accepts invitations. Call it before the first bytes.
+    public void redeemWith(InvitationIssuer invitations) {
+        issuer = invitations;
     }
 
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
@@ -175,6 +184,20 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     private void onFrame(byte[] frame, List<JoinStep> steps) {
+        if (redemption != null) {
+            steps.addAll(redemption.onProof(frame));
+            close();
+            return;
+        }
+        if (state == State.HELLO && frame[0] == JoinLayout.FRAME_REDEEM && issuer != null) {
+            state = State.PRESENT;
+            redemption = new RedemptionResponder(channel, identity, issuer);
+            steps.addAll(redemption.onRedeem(frame, port.descriptor(), gate, random));
+            if (steps.getLast() instanceof JoinStep.Failed) {
+                close();
+            }
+            return;
+        }
         if (state == State.HELLO) {
             onHello(frame, steps);
             return;

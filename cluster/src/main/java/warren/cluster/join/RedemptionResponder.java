@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.join;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
+import warren.cluster.node.WireReader;
+
+/// The issuer's side of a redemption, on the channel of a [JoinResponder]. Not thread-safe.
+final class RedemptionResponder {
+    private final JoinChannel channel;
+    private final Identity identity;
+    private final InvitationIssuer issuer;
+    private InvitationId id = new InvitationId(0);
+    private byte[] handshakeHash = {};
+
+    RedemptionResponder(JoinChannel channel, Identity identity, InvitationIssuer issuer) {
+        this.channel = channel;
+        this.identity = identity;
+        this.issuer = issuer;
+    }
+
+    /// Answers a REDEEM frame. The last step is [JoinStep.Failed] unless the exchange continues.
+    List<JoinStep> onRedeem(
+            byte[] frame,
+            ClusterDescriptor cluster,
+            JoinResponder.Gate gate,
+            RandomGenerator random) {
+        if (frame.length != JoinLayout.REDEEM_LENGTH || frame[1] != JoinLayout.VERSION) {
+            return refuse();
+        }
+        WireReader in = new WireReader(frame, 2, frame.length);
+        id = new InvitationId(in.u64());
+        byte[] key = Invitation.deriveKey(identity, id);
+        try (JoinHandshake handshake =
+                new JoinHandshake(RedemptionCodec.prologue(cluster.id(), id))) {
+            byte[] theirs = new byte[32];
+            if (handshake.readFirst(key, in.take(in.remaining()), theirs) == null) {
+                return refuse();
+            }
+            // Spent invitations get this far too, so they share the limit of outdated secrets.
+            if (!gate.admits(false)) {
+                return List.of(failed("too many redemptions from this address"));
+            }
+            byte[] second =
+                    handshake.writeSecond(theirs, JoinMessage.network(cluster.network()), random);
+            return second == null ? refuse() : answer(handshake, second);
+        } finally {
+            Arrays.fill(key, (byte) 0);
+        }
+    }
+
+    private List<JoinStep> answer(JoinHandshake handshake, byte[] second) {
+        handshakeHash = handshake.hash();
+        byte[] receive = new byte[32];
+        byte[] send = new byte[32];
+        handshake.split(receive, send);
+        channel.secure(send, receive);
+        byte[] proof = RedemptionCodec.proof(RedemptionCodec.ISSUER, identity, handshakeHash);
+        return List.of(
+                new JoinStep.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_ANSWER, second)),
+                new JoinStep.Send(channel.seal(proof)));
+    }
+
+    /// Answers the holder's proof, which ends the exchange.
+    List<JoinStep> onProof(byte[] frame) {
+        IdentityKey holder =
+                RedemptionCodec.verify(RedemptionCodec.HOLDER, channel.open(frame), handshakeHash);
+        if (holder == null) {
+            return List.of(failed("a redemption without proof of identity was refused"));
+        }
+        Redemption decision = issuer.redeem(id, holder.id());
+        byte[] message = RedemptionCodec.decision(decision);
+        JoinStep reply = new JoinStep.Send(channel.seal(message));
+        Arrays.fill(message, (byte) 0);
+        return List.of(
+                reply,
+                decision instanceof Redemption.Denied denied
+                        ? failed(denied.message() + " (ID " + id + ")")
+                        : new JoinStep.Done());
+    }
+
+    private static List<JoinStep> refuse() {
+        byte[] frame = JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0]);
+        return List.of(
+                new JoinStep.Send(frame),
+                failed("an invitation that this node did not issue was refused"));
+    }
+
+    private static JoinStep failed(String message) {
+        return new JoinStep.Failed(JoinFailure.BAD_PROOF, message, 0);
+    }
+}
