@@ -20,6 +20,7 @@ final class Commands {
             List.of(
                     InitCommand.VERB,
                     JoinCommand.VERB,
+                    InviteCommand.VERB,
                     TokenCommand.VERB,
                     StatusCommand.VERB,
                     PeersCommand.VERB,

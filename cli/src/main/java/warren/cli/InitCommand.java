@@ -36,7 +36,7 @@ final class InitCommand {
         console.out().println();
         console.out()
                 .println(
-                        "To add a node, pipe `warren token` on this host into `warren join -` on the new one.");
+                        "To add a node, pipe `warren invite` on this host into `warren join -` on the new one.");
         return Exit.DONE;
     }
 }

@@ -2,25 +2,40 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
+import warren.control.RefusedException;
 import warren.control.Status;
 
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
 /// stdin or a file: every user of the machine can read arguments.
 final class JoinCommand {
+    private static final Option WAIT =
+            Option.valued(
+                    "--wait",
+                    "DURATION",
+                    "keep trying this long, such as 10m, if no member answers");
+
+    /// Members accept one attempt per address in this time.
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+
     static final Verb VERB =
             new Verb(
                     "join",
-                    "join a cluster with a token, read from stdin (-) or a file",
+                    "join a cluster with an invitation or token, read from stdin (-) or a file",
                     List.of("-|FILE"),
-                    List.of(Option.NAME, Option.ENDPOINT, Option.JSON),
+                    List.of(Option.NAME, Option.ENDPOINT, WAIT, Option.JSON),
                     JoinCommand::run);
 
     private JoinCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Words words, Console console) throws IOException, UsageException {
+        Duration wait = words.duration(WAIT, Duration.ZERO, InviteRequest.MAX_TTL);
         String source = words.operand(0);
         if (TokenSource.looksLikeToken(source)) {
             console.complain(
@@ -32,8 +47,9 @@ final class JoinCommand {
         JoinRequest request =
                 new JoinRequest(token, words.value(Option.NAME), words.values(Option.ENDPOINT));
         Membership membership;
-        try (Interruption _ = new Interruption(() -> console.complain(interrupted(console)))) {
-            membership = console.client().join(request);
+        try (Interruption _ =
+                new Interruption(() -> console.complain(interrupted(console, wait)))) {
+            membership = join(request, wait, console);
         }
         if (words.has(Option.JSON)) {
             console.out().println(membership.jsonText());
@@ -42,6 +58,37 @@ final class JoinCommand {
         }
         warn(console);
         return Exit.DONE;
+    }
+
+    /// Retries temporary failures until `wait` has passed, and reports each new reason once.
+    private static Membership join(JoinRequest request, Duration wait, Console console)
+            throws IOException {
+        long deadline = System.nanoTime() + wait.toNanos();
+        String reported = "";
+        while (true) {
+            try {
+                return console.client().join(request);
+            } catch (RefusedException e) {
+                long left = deadline - System.nanoTime();
+                if (!e.problem().retryable() || left <= 0) {
+                    throw e;
+                }
+                if (!e.problem().error().equals(reported)) {
+                    reported = e.problem().error();
+                    console.warn(reported + "; retrying");
+                }
+                sleep(Math.min(left, RETRY_PAUSE.toNanos()));
+            }
+        }
+    }
+
+    private static void sleep(long nanos) throws InterruptedIOException {
+        try {
+            TimeUnit.NANOSECONDS.sleep(nanos);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting to join");
+        }
     }
 
     /// Reports problems of the new node, such as a tunnel that does not come up.
@@ -54,7 +101,7 @@ final class JoinCommand {
     }
 
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.
-    private static String interrupted(Console console) {
+    private static String interrupted(Console console, Duration wait) {
         try {
             Status status = console.client().status();
             if (status.state() == Status.State.JOINED) {
@@ -65,7 +112,9 @@ final class JoinCommand {
         } catch (IOException _) {
             // The agent is busy or gone. The text below is right in both cases.
         }
-        return "interrupted, but the agent is still joining; run `warren status` for the result,"
+        return "interrupted, but the agent "
+                + (wait.isZero() ? "is still" : "may still be")
+                + " joining; run `warren status` for the result,"
                 + " and `warren leave` to undo the join";
     }
 }

@@ -25,7 +25,7 @@ final class ManPage {
             Each host runs an agent. Most commands talk to it and need root.
             .PP
             Run \\fBwarren init\\fR on the first host.
-            On each other host, pass the output of \\fBwarren token\\fR to \\fBwarren join \\-\\fR.
+            On each other host, pass the output of \\fBwarren invite\\fR to \\fBwarren join \\-\\fR.
             .SH COMMANDS
             %s.TP
             .B warren help [COMMAND]

@@ -68,7 +68,7 @@ final class TokenSource {
     @SuppressWarnings("SystemConsoleNull")
     private void promptOnTerminal() {
         if (console.in() == System.in && System.console() != null) {
-            console.err().println("Paste the token, then press Enter and Ctrl-D:");
+            console.err().println("Paste the invitation or token, then press Enter and Ctrl-D:");
         }
     }
 

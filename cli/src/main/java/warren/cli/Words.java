@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.control.Durations;
 
 /// The parsed arguments of a command. Immutable after parsing.
 ///
@@ -66,6 +68,24 @@ final class Words {
         }
         throw new UsageException(
                 option.synopsis() + " must be a number from " + min + " to " + max);
+    }
+
+    /// A duration from one second to `max` whole days, or `otherwise` if the option was not given.
+    Duration duration(Option option, Duration otherwise, Duration max) throws UsageException {
+        String text = value(option);
+        if (text == null) {
+            return otherwise;
+        }
+        try {
+            Duration duration = Durations.parse(text);
+            if (duration.isPositive() && duration.compareTo(max) <= 0) {
+                return duration;
+            }
+        } catch (IllegalArgumentException _) {
+            // Reported below, without repeating the argument.
+        }
+        throw new UsageException(
+                option.name() + " must be from 1s to " + max.toDays() + "d, such as 15m or 2h");
     }
 
     String operand(int index) {

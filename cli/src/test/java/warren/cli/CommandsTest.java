@@ -166,7 +166,7 @@ final class CommandsTest {
                 network  10.100.0.0/16
                 address  fd00::1
 
-                To add a node, pipe `warren token` on this host into `warren join -` on the new one.
+                To add a node, pipe `warren invite` on this host into `warren join -` on the new one.
                 """,
                 out());
     }

@@ -96,7 +96,8 @@ final class AgentClient {
                 new RefusedException(
                         new Problem(
                                 "the agent is not running (cannot connect to " + socket + ")",
-                                "check `journalctl -u warren` for a startup error, and start it with `systemctl start warren` or `warren agent`"));
+                                "check `journalctl -u warren` for a startup error, and start it with `systemctl start warren` or `warren agent`",
+                                true));
         refused.addSuppressed(cause);
         return refused;
     }

@@ -48,6 +48,20 @@ public final class ControlClient {
         return Message.read(Token.class, http.get("/v1/token", QUICK));
     }
 
+    public NewInvitation invite(InviteRequest request) throws IOException {
+        return Message.read(
+                NewInvitation.class, http.post("/v1/invitations/create", request.json(), QUICK));
+    }
+
+    public List<InvitationStatus> invitations() throws IOException {
+        return Message.readList(InvitationStatus.class, http.get("/v1/invitations", QUICK));
+    }
+
+    public InvitationStatus revokeInvitation(RevokeRequest request) throws IOException {
+        return Message.read(
+                InvitationStatus.class, http.post("/v1/invitations/revoke", request.json(), QUICK));
+    }
+
     public SecretStatus secret() throws IOException {
         return Message.read(SecretStatus.class, http.get("/v1/secret", QUICK));
     }

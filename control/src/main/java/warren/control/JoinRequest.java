@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// `warren join`: enter the cluster that a token names. Contains the cluster secret, so its text
 /// form hides the token.
 ///
-/// @param token what `warren token` printed on a member
+/// @param token what `warren invite` or `warren token` printed on a member
 /// @param name the node's name; null for the host's name
 /// @param endpoints `HOST[:PORT]` where other nodes reach this one; empty for the host's own
 ///     addresses

@@ -143,7 +143,7 @@ final class Json {
         if (plain == boolean.class) {
             return node.isBoolean() ? node.booleanValue() : null;
         }
-        if (plain == int.class) {
+        if (plain == int.class || plain == Integer.class) {
             return node.isIntegralNumber() && node.canConvertToInt() ? node.intValue() : null;
         }
         if (plain == long.class || plain == Long.class) {

@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param error what failed, on what and why
 /// @param hint what to do now; null if there is no better advice
-public record Problem(String error, @Nullable String hint) implements Message {
+/// @param retryable whether the same request may succeed later
+public record Problem(String error, @Nullable String hint, boolean retryable) implements Message {
+    public Problem(String error, @Nullable String hint) {
+        this(error, hint, false);
+    }
+
     public Problem {
         error = Printable.of(error);
         hint = hint == null ? null : Printable.of(hint);

@@ -70,6 +70,7 @@ final class ArchitectureTest {
             agent.why may use config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
             agent.cni may use api store kernel container tunnel names reconcile
+            agent.invitation may use api host store member
             agent.network may use api host container member engine
             agent.engine may use api member loop store host kernel firewall container names reconcile""";
 

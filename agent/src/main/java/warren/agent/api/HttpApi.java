@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.InitRequest;
+import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.MalformedJsonException;
@@ -21,6 +22,7 @@ import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.RevokeRequest;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 
@@ -50,6 +52,15 @@ public final class HttpApi implements AutoCloseable {
         routing.post("/v1/init", answer(InitRequest.class, agent::init))
                 .post("/v1/join", answer(JoinRequest.class, agent::join))
                 .get("/v1/token", answer(() -> agent.node().token()))
+                .get(
+                        "/v1/invitations",
+                        handle(_ -> Message.json(agent.node().invitations().list())))
+                .post(
+                        "/v1/invitations/create",
+                        answer(InviteRequest.class, it -> agent.node().invitations().create(it)))
+                .post(
+                        "/v1/invitations/revoke",
+                        answer(RevokeRequest.class, it -> agent.node().invitations().revoke(it)))
                 .get("/v1/secret", answer(() -> agent.node().secret()))
                 .post("/v1/secret/rotate", answer(() -> agent.node().rotate()))
                 .get("/v1/trust", answer(() -> agent.node().trust()))

@@ -68,4 +68,6 @@ public interface NodeApi {
     CniSetup cni(boolean enabled) throws IOException;
 
     NetworkApi networks();
+
+    InvitationApi invitations();
 }

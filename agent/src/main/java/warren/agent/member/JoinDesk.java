@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinDoor;
 import warren.agent.store.SavedNode;
+import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
+import warren.cluster.join.Redemption;
 import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
@@ -37,14 +39,14 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
     private static final long CALLS_REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
 
     /// A new node would not know which addresses the missing ones own.
-    private static final String MIGRATING =
-            "new nodes cannot join until all existing ones are upgraded";
+    private static final String MIGRATING = Redemption.Denied.MIGRATING.message();
 
     private final Host host;
     private final SavedNode node;
     private final GossipLoop gossip;
     private final Supplier<@Nullable String> outcast;
     private final MemberListener listener;
+    private final InvitationIssuer invitations;
 
     /// Evicted nodes that proved their identity, and when.
     private final Map<NodeId, Long> evictedCallers = new ConcurrentHashMap<>();
@@ -61,12 +63,14 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
             SavedNode node,
             GossipLoop gossip,
             Supplier<@Nullable String> outcast,
-            MemberListener listener) {
+            MemberListener listener,
+            InvitationIssuer invitations) {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
         this.outcast = outcast;
         this.listener = listener;
+        this.invitations = invitations;
     }
 
     /// Opens the port for joins, where it is not open yet. A node runs without it: another program
@@ -127,12 +131,15 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
         if (outcast.get() != null) {
             throw new UncheckedIOException(new IOException("this node is no longer a member"));
         }
-        return new JoinResponder(
-                node.cluster().id(),
-                gossip.standing().secrets(),
-                node.identity(),
-                this,
-                host.random());
+        JoinResponder responder =
+                new JoinResponder(
+                        node.cluster().id(),
+                        gossip.standing().secrets(),
+                        node.identity(),
+                        this,
+                        host.random());
+        responder.redeemWith(invitations);
+        return responder;
     }
 
     @Override

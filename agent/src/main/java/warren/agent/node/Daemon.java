@@ -13,6 +13,7 @@ import warren.agent.api.CniAnswer;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
+import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.loop.Loop;
@@ -20,6 +21,7 @@ import warren.agent.migration.Migration;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
+import warren.cluster.join.Invitation;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
@@ -102,6 +104,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tryToResume();
         } else {
             noteState(files.directory().mend());
+            node.parts().invitations.poll();
             node.parts().desk.open(config.joinPort());
             node.parts().pendingDialer.poll();
         }
@@ -188,6 +191,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public Membership join(JoinRequest request) throws IOException {
+        JoinedNode present = joined;
+        if (present != null
+                && Invitation.hasPrefix(request.token())
+                && Redeemer.parse(request.token())
+                        .cluster()
+                        .equals(present.parts().node.cluster().id())) {
+            present.answers().requireMember();
+            return present.membership();
+        }
         return become(maker -> maker.joining(request));
     }
 
@@ -198,7 +210,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     private Membership become(Making making) throws IOException {
         if (!requestLock.tryLock()) {
             throw new RefusedException(
-                    new Problem("another init or join is in progress", "wait for it"));
+                    new Problem("another init or join is in progress", "wait for it", true));
         }
         lock.lock();
         try {
@@ -250,6 +262,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         } else {
             node.welcome(made.welcome());
         }
+        files.directory().delete(NodeFiles.PENDING_JOIN);
         Membership membership = node.membership();
         LOG.log(
                 Level.INFO,

@@ -60,6 +60,7 @@ final class Footprint {
 
     /// Removes everything that a node leaves on this machine.
     void clear() throws IOException {
+        files.directory().delete(NodeFiles.PENDING_JOIN);
         files.forget();
         tunnel.remove();
         clearKernel();

@@ -59,9 +59,10 @@ final class JoinedNode implements AutoCloseable {
             throws IOException {
         JoinedNode joined = make(host, config, node, files);
         try {
-            joined.parts.desk.open(config.joinPort());
             joined.events = host.watch(joined.parts.reconciler::wake);
             joined.parts.gossip.start();
+            // Invitations are checked against the evictions, which gossip has now loaded.
+            joined.parts.desk.open(config.joinPort());
             joined.parts.prober.start();
             joined.parts.secretRotator.start();
         } catch (IOException e) {

@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.api.InvitationApi;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
 import warren.agent.report.AddressTable;
@@ -53,7 +54,7 @@ public final class NodeAnswers implements NodeApi {
     }
 
     /// Whoever is out would draw a secret for itself alone.
-    private void requireMember() throws RefusedException {
+    void requireMember() throws RefusedException {
         String outcast = parts.rejoiner.outcast();
         if (outcast != null) {
             throw new RefusedException(new Problem(outcast, null));
@@ -176,6 +177,11 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public Token token() throws IOException {
         return new Token(parts.desk.token().encode());
+    }
+
+    @Override
+    public InvitationApi invitations() {
+        return parts.invitations;
     }
 
     @Override

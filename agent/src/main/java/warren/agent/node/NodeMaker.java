@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
+import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
@@ -20,6 +21,8 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -94,7 +97,7 @@ final class NodeMaker {
                 new NodeSettings(name, endpoints(request.endpoints()), List.of(), List.of());
         ClusterDescriptor descriptor =
                 new ClusterDescriptor(cluster, name, network, secret.number());
-        NodeRecord record = keys.sign(content(settings, keys, cluster, secret), cluster);
+        NodeRecord record = keys.sign(content(settings, keys, cluster, secret.tag()), cluster);
         files.saveKeys(keys.identity, keys.tunnelKey, cluster, List.of(secret), settings);
         return new Made(
                 new SavedNode(
@@ -109,19 +112,49 @@ final class NodeMaker {
     }
 
     Made joining(JoinRequest request) throws IOException {
-        JoinToken token = token(request.token());
+        boolean invited = Invitation.hasPrefix(request.token());
+        JoinToken token = invited ? redeem(request) : token(request.token());
+        try {
+            return joining(token, settings(request, token.seeds()));
+        } catch (JoinDialer.NotJoinedException e) {
+            if (e.reason() != null) { // a member refused, so none has admitted it
+                attempt = null;
+            }
+            throw new RefusedException(
+                    invited && e.reason() == JoinFailure.OUTDATED
+                            ? new Problem(
+                                    "cannot join: the secret was rotated meanwhile",
+                                    "try again",
+                                    true)
+                            : new Problem(
+                                    "cannot join: " + e.getMessage(), null, e.reason() == null));
+        }
+    }
+
+    /// Exchanges the invitation for a token, and makes its identity that of the current attempt.
+    private JoinToken redeem(JoinRequest request) throws IOException {
+        Invitation invitation = Redeemer.parse(request.token());
+        Redeemer redeemer = new Redeemer(host, files.directory(), invitation);
+        Keys keys = new Keys(redeemer.identity(), host.random());
+        // Reject a bad name or endpoint before it costs a use. Any secret tag will do for that.
+        content(settings(request, invitation.seeds()), keys, invitation.cluster(), 1);
+        JoinToken token = redeemer.redeem(this::routeConflict);
+        attempt = new Attempt(token.cluster(), keys);
+        return token;
+    }
+
+    private NodeSettings settings(JoinRequest request, List<HostPort> seeds) throws IOException {
+        return new NodeSettings(
+                name(request.name()), endpoints(request.endpoints()), seeds, List.of());
+    }
+
+    private Made joining(JoinToken token, NodeSettings settings) throws IOException {
         Keys keys = keysFor(token.cluster());
-        NodeSettings settings =
-                new NodeSettings(
-                        name(request.name()),
-                        endpoints(request.endpoints()),
-                        token.seeds(),
-                        List.of());
         OwnRecord record =
                 new OwnRecord(
                         keys,
                         token.cluster(),
-                        content(settings, keys, token.cluster(), token.secret()));
+                        content(settings, keys, token.cluster(), token.secret().tag()));
         files.saveKeys(
                 keys.identity, keys.tunnelKey, token.cluster(), List.of(token.secret()), settings);
         JoinDialer.Welcome welcome = join(token, keys.identity, record);
@@ -148,20 +181,13 @@ final class NodeMaker {
     private JoinDialer.Welcome join(JoinToken token, Identity identity, OwnRecord record)
             throws IOException {
         startTunnel();
-        try {
-            return new JoinDialer(
-                            host,
-                            token.cluster(),
-                            token.secret(),
-                            identity,
-                            network -> objection(network, token, record.newest))
-                    .join(token.seeds(), record::above);
-        } catch (JoinDialer.NotJoinedException e) {
-            if (e.reason() != null) { // a member refused, so none has admitted it
-                attempt = null;
-            }
-            throw new RefusedException(new Problem("cannot join: " + e.getMessage(), null));
-        }
+        return new JoinDialer(
+                        host,
+                        token.cluster(),
+                        token.secret(),
+                        identity,
+                        network -> objection(network, token, record.newest))
+                .join(token.seeds(), record::above);
     }
 
     private Keys keysFor(ClusterId cluster) {
@@ -195,7 +221,7 @@ final class NodeMaker {
             throw new RefusedException(
                     new Problem(
                             String.valueOf(e.getMessage()),
-                            "print one with `warren token` on a member"));
+                            "run `warren invite` or `warren token` on a member"));
         }
     }
 
@@ -213,9 +239,9 @@ final class NodeMaker {
     /// Checks everything that could make this node fail after a member has admitted it. Otherwise
     /// it would stay in the cluster as a node that never answers.
     private @Nullable String objection(OverlayNetwork network, JoinToken token, NodeRecord record) {
-        String overlap = overlap(network);
-        if (overlap != null) {
-            return overlap + "; remove the route, or join another cluster";
+        String conflict = routeConflict(network);
+        if (conflict != null) {
+            return conflict;
         }
         try {
             int epoch = token.secret().number();
@@ -225,6 +251,11 @@ final class NodeMaker {
         } catch (IOException e) {
             return "this node cannot save its state: " + e.getMessage();
         }
+    }
+
+    private @Nullable String routeConflict(OverlayNetwork network) {
+        String overlap = overlap(network);
+        return overlap == null ? null : overlap + "; remove the route, or join another cluster";
     }
 
     private @Nullable String overlap(OverlayNetwork network) {
@@ -269,8 +300,7 @@ final class NodeMaker {
         }
     }
 
-    private NodeContent content(
-            NodeSettings settings, Keys keys, ClusterId cluster, ClusterSecret secret)
+    private NodeContent content(NodeSettings settings, Keys keys, ClusterId cluster, int secretTag)
             throws RefusedException {
         List<HostPort> endpoints =
                 Paths.announced(
@@ -289,7 +319,7 @@ final class NodeMaker {
                             endpoints,
                             config.joinPort(),
                             List.of(),
-                            List.of(secret.tag()));
+                            List.of(secretTag));
         } catch (IllegalArgumentException e) {
             throw new RefusedException(
                     new Problem(String.valueOf(e.getMessage()), "choose it with --name"));
@@ -357,7 +387,11 @@ final class NodeMaker {
         final PublicKey publicKey;
 
         Keys(RandomGenerator random) {
-            identity = Identity.generate(random);
+            this(Identity.generate(random), random);
+        }
+
+        Keys(Identity identity, RandomGenerator random) {
+            this.identity = identity;
             tunnelKey = drawTunnelKey(random);
             publicKey = new X25519().publicKey(tunnelKey);
         }

@@ -10,6 +10,7 @@ import warren.agent.container.Plug;
 import warren.agent.engine.DockerEngine;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
+import warren.agent.invitation.Invitations;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.JoinDesk;
@@ -63,6 +64,7 @@ final class NodeParts {
     final ClockWatch clock;
     final Rejoiner rejoiner;
     final PendingPeerDialer pendingDialer;
+    final Invitations invitations;
     final JoinDesk desk;
     final SecretRotator secretRotator;
     final StatusReport report;
@@ -152,7 +154,8 @@ final class NodeParts {
         this.rejoiner = back;
         this.pendingDialer = new PendingPeerDialer(host, gossip, back);
         containers.avoid(gossip::pendingPeers);
-        this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener());
+        this.invitations = new Invitations(host, node, files, gossip, back::outcast);
+        this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener(), invitations);
         this.secretRotator =
                 new SecretRotator(
                         host, files, gossip, config.services().secretRotation().orElse(null));

@@ -51,6 +51,8 @@ import warren.net.PublicKey;
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists where Docker is served        | `docker enable`         |
 /// | `cni`             | empty; exists where CNI is enabled          | `cni enable`            |
+/// | `invitations`     | issued invitations and their uses           | invite, redemption      |
+/// | `pending-join`    | the identity that redeemed an invitation    | join                    |
 /// | `pending-peers`   | members not met since the migration         | migration, gossip loop  |
 /// | `flat-overlay`    | the cluster's ID, if its overlay is flat    | migration, join         |
 /// | `format-1/`       | the files as they were before the migration | migration               |
@@ -62,6 +64,11 @@ public final class NodeFiles {
 
     /// Exists only in format 1.
     public static final String EVICTIONS = "evictions";
+
+    public static final String INVITATIONS = "invitations";
+
+    /// Outlives a failed join, so [#forget()] keeps it.
+    public static final String PENDING_JOIN = "pending-join";
 
     public static final String IDENTITY = "identity";
     public static final String TUNNEL_KEY = "wireguard.key";
@@ -272,6 +279,7 @@ public final class NodeFiles {
                         KEY_OWNERS,
                         CONTAINERS,
                         LEASES,
+                        INVITATIONS,
                         INTERFACE,
                         DOCKER,
                         CNI,

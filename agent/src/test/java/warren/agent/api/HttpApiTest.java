@@ -299,6 +299,11 @@ class HttpApiTest {
         }
 
         @Override
+        public InvitationApi invitations() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public NetworkApi networks() {
             throw new UnsupportedOperationException();
         }

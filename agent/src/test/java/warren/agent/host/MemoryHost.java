@@ -51,6 +51,7 @@ public final class MemoryHost implements Host {
     private @Nullable JoinDoor door;
     private boolean losesWelcomes;
     private boolean portTaken;
+    private Runnable listening = () -> {};
     private final Map<Integer, Gossiping> sockets = new HashMap<>();
     /// By what they are for: the tunnel's port, or the relay's.
     private final Map<Boolean, ProbeSocket.Receiver> probes = new HashMap<>();
@@ -285,6 +286,11 @@ public final class MemoryHost implements Host {
         }
     }
 
+    /// Runs the action as soon as the join port opens.
+    public void onListen(Runnable action) {
+        listening = action;
+    }
+
     /// Whether another program has the port for joins.
     public void takeJoinPort(boolean taken) {
         portTaken = taken;
@@ -301,6 +307,7 @@ public final class MemoryHost implements Host {
             throw new IOException("cannot listen for joins on TCP " + port + ": taken");
         }
         door = by;
+        listening.run();
         return () -> door = null;
     }
 

@@ -30,6 +30,7 @@ import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.TestNodes;
 import warren.agent.tunnel.FakeTunnel;
+import warren.cluster.join.Redemption;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
@@ -283,7 +284,12 @@ class JoinTest {
     /// @param isMember whether the answering member still belongs to the cluster
     private JoinDesk desk(boolean isMember) {
         return new JoinDesk(
-                host, member, gossip, () -> isMember ? null : "evicted", new Recorder());
+                host,
+                member,
+                gossip,
+                () -> isMember ? null : "evicted",
+                new Recorder(),
+                (_, _) -> Redemption.Denied.NOT_FOUND);
     }
 
     /// Records which nodes were installed.

@@ -29,6 +29,7 @@ import warren.agent.store.StateSamples;
 import warren.cluster.join.JoinToken;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
+import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
@@ -111,12 +112,21 @@ final class MigratedClusterTest {
         JoinRequest request = new JoinRequest(token, "new", List.of());
         Agents.Agent added = agents.new Agent("new");
         assertThrows(RefusedException.class, () -> node("a").token());
+        assertThrows(
+                RefusedException.class,
+                () -> node("a").invitations().create(new InviteRequest(null, null)));
         assertThrows(RefusedException.class, () -> added.daemon().join(request));
 
         node("a").forget(new NodeRequest(StateSamples.id("4000774/c")));
         added.daemon().join(request);
 
         assertTrue(added.saved().cluster().network().flat());
+
+        String invitation =
+                node("a").invitations().create(new InviteRequest(null, null)).invitation();
+        Agents.Agent invited = agents.new Agent("invited");
+        invited.daemon().join(new JoinRequest(invitation, "invited", List.of()));
+        assertTrue(invited.saved().cluster().network().flat());
     }
 
     @Test

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.invitation;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
+import warren.cluster.join.InvitationId;
+import warren.cluster.join.Redemption;
+import warren.cluster.node.NodeId;
+import warren.control.Problem;
+import warren.control.RefusedException;
+
+/// The issued invitations and their expiry, backed by the `invitations` file. Not thread-safe.
+final class InvitationTable {
+    private static final Logger LOG = System.getLogger(InvitationTable.class.getName());
+
+    /// Above this, the oldest entry that is no longer open makes room.
+    private static final int MAX_ENTRIES = 1000;
+
+    /// How long an entry stays listed after its expiry.
+    private static final long RETENTION_SECONDS = Duration.ofDays(30).toSeconds();
+
+    private final Host host;
+    private final StateDirectory directory;
+    private final NodeId issuer;
+
+    /// Expiry on the monotonic clock, which holds if the wall clock goes back.
+    private final Map<InvitationId, Long> deadlines = new HashMap<>();
+
+    private List<IssuedInvitation> entries = List.of();
+    private List<IssuedInvitation> saved;
+
+    InvitationTable(Host host, StateDirectory directory, NodeId issuer) throws IOException {
+        this.host = host;
+        this.directory = directory;
+        this.issuer = issuer;
+        byte[] file = directory.read(NodeFiles.INVITATIONS);
+        try {
+            if (file != null) {
+                entries = InvitationsFile.parse(issuer, file);
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "existing invitations no longer work reason={0}",
+                    e.getMessage());
+        }
+        saved = entries;
+        entries.forEach(this::startTimer);
+    }
+
+    List<IssuedInvitation> entries() {
+        return entries;
+    }
+
+    @Nullable IssuedInvitation find(InvitationId id) {
+        return entries.stream().filter(it -> it.id().equals(id)).findAny().orElse(null);
+    }
+
+    void add(IssuedInvitation entry) throws IOException {
+        List<IssuedInvitation> next = new ArrayList<>(entries);
+        if (next.size() >= MAX_ENTRIES) {
+            next.stream().filter(it -> it.denial() != null).findFirst().ifPresent(next::remove);
+        }
+        if (next.size() >= MAX_ENTRIES) {
+            throw new RefusedException(
+                    new Problem(
+                            "this node has " + MAX_ENTRIES + " open invitations", "revoke some"));
+        }
+        next.add(entry);
+        save(next);
+        startTimer(entry);
+    }
+
+    /// Changes nothing if the file cannot be written.
+    void replace(IssuedInvitation entry) throws IOException {
+        save(entries.stream().map(it -> it.id().equals(entry.id()) ? entry : it).toList());
+    }
+
+    /// Permanently closes entries that have expired or predate an eviction, and drops old ones.
+    void refresh(long evictions) {
+        long now = host.instant().getEpochSecond();
+        entries =
+                entries.stream()
+                        .filter(it -> now - it.expires() < RETENTION_SECONDS)
+                        .map(it -> closeIfDue(it, now, evictions))
+                        .toList();
+        if (!entries.equals(saved)) {
+            try {
+                save(entries);
+            } catch (IOException e) { // `status` reports the disk, and the next call tries again
+                LOG.log(Level.DEBUG, "invitations not saved reason={0}", e.getMessage());
+            }
+        }
+    }
+
+    private IssuedInvitation closeIfDue(IssuedInvitation entry, long now, long evictions) {
+        if (entry.closed() != null) {
+            return entry;
+        }
+        long deadline = Objects.requireNonNull(deadlines.get(entry.id()));
+        if (now >= entry.expires() || host.nanoTime() - deadline >= 0) {
+            return entry.close(Redemption.Denied.EXPIRED);
+        }
+        return entry.evictions() == evictions ? entry : entry.close(Redemption.Denied.CANCELLED);
+    }
+
+    private void startTimer(IssuedInvitation entry) {
+        long left = entry.expires() - Math.max(entry.created(), host.instant().getEpochSecond());
+        deadlines.put(entry.id(), host.nanoTime() + TimeUnit.SECONDS.toNanos(left));
+    }
+
+    private void save(List<IssuedInvitation> next) throws IOException {
+        directory.write(NodeFiles.INVITATIONS, InvitationsFile.encode(issuer, next));
+        entries = next;
+        saved = next;
+        deadlines.keySet().retainAll(Set.copyOf(next.stream().map(IssuedInvitation::id).toList()));
+    }
+}

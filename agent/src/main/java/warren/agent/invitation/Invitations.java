@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.invitation;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.api.InvitationApi;
+import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.Rejoiner;
+import warren.agent.member.Standing;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.SavedNode;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.InvitationId;
+import warren.cluster.join.InvitationIssuer;
+import warren.cluster.join.Redemption;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.LabelledHash;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+import warren.cluster.secret.Eviction;
+import warren.control.InvitationStatus;
+import warren.control.InviteRequest;
+import warren.control.NewInvitation;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.control.RevokeRequest;
+
+/// Issues invitations and decides who may redeem them. One lock serialises all decisions.
+public final class Invitations implements InvitationApi, InvitationIssuer {
+    private static final Logger LOG = System.getLogger(Invitations.class.getName());
+
+    /// Time servers may step the clock back by this much without suspending invitations.
+    private static final long CLOCK_TOLERANCE_SECONDS = 60;
+
+    private final Host host;
+    private final SavedNode node;
+    private final GossipLoop gossip;
+    private final Supplier<@Nullable String> exclusion;
+    private final InvitationTable table;
+
+    /// @param exclusion returns why this node is no longer a member; null while it is one
+    public Invitations(
+            Host host,
+            SavedNode node,
+            NodeFiles files,
+            GossipLoop gossip,
+            Supplier<@Nullable String> exclusion)
+            throws IOException {
+        this.host = host;
+        this.node = node;
+        this.gossip = gossip;
+        this.exclusion = exclusion;
+        this.table = new InvitationTable(host, files.directory(), node.identity().id());
+    }
+
+    @Override
+    public synchronized NewInvitation create(InviteRequest request) throws IOException {
+        long ttl =
+                Objects.requireNonNullElse(
+                        request.ttlSeconds(), InviteRequest.DEFAULT_TTL.toSeconds());
+        int uses = Objects.requireNonNullElse(request.uses(), 1);
+        requireRange("ttlSeconds", ttl, InviteRequest.MAX_TTL.toSeconds());
+        requireRange("uses", uses, InviteRequest.MAX_USES);
+        InvitationId id = new InvitationId(host.random().nextLong());
+        Invitation invitation =
+                Invitation.issue(node.cluster().id(), node.identity(), id, joinAddresses());
+        long now = host.instant().getEpochSecond();
+        IssuedInvitation entry =
+                new IssuedInvitation(
+                        id, now, now + ttl, uses, evictionHash(gossip.standing()), List.of(), null);
+        table.add(entry);
+        String expires = entry.status().expires();
+        LOG.log(
+                Level.INFO,
+                "invitation created id={0} expires={1} uses={2}",
+                id,
+                expires,
+                String.valueOf(uses));
+        return new NewInvitation(invitation.encode(), id.toString(), expires, uses);
+    }
+
+    /// @throws RefusedException if no node could join through this one
+    private List<HostPort> joinAddresses() throws RefusedException {
+        String excluded = exclusion.get();
+        if (excluded != null) {
+            throw refused("cannot invite: " + excluded, null);
+        }
+        if (!gossip.pendingPeers().isEmpty()) {
+            throw refused(
+                    "cannot invite: " + Redemption.Denied.MIGRATING.message(),
+                    "`warren status` lists them");
+        }
+        List<HostPort> addresses = Rejoiner.addresses(gossip.view().own());
+        if (addresses.isEmpty()) {
+            throw refused(
+                    "this node has no address that others could reach",
+                    "run `warren invite` on another member");
+        }
+        return addresses.stream().distinct().toList();
+    }
+
+    @Override
+    public synchronized List<InvitationStatus> list() {
+        poll();
+        return table.entries().stream().map(IssuedInvitation::status).toList();
+    }
+
+    @Override
+    public synchronized InvitationStatus revoke(RevokeRequest request) throws IOException {
+        String hint = "run `warren invite list` on the node that issued it";
+        IssuedInvitation entry;
+        try {
+            entry = table.find(InvitationId.parse(request.id()));
+        } catch (IllegalArgumentException e) {
+            throw refused(String.valueOf(e.getMessage()), hint);
+        }
+        if (entry == null) {
+            throw refused("this node has no invitation " + request.id(), hint);
+        }
+        IssuedInvitation revoked = entry.close(Redemption.Denied.REVOKED);
+        table.replace(revoked);
+        LOG.log(Level.INFO, "invitation revoked id={0}", entry.id());
+        return revoked.status();
+    }
+
+    /// Records expiries as they happen, so that setting the clock back cannot undo them.
+    public synchronized void poll() {
+        if (!table.entries().isEmpty()) {
+            table.refresh(evictionHash(gossip.standing()));
+        }
+    }
+
+    @Override
+    public synchronized Redemption redeem(InvitationId id, NodeId holder) {
+        // One snapshot, so that the secret is never newer than the evictions checked.
+        Standing keys = gossip.standing();
+        table.refresh(evictionHash(keys));
+        IssuedInvitation entry = table.find(id);
+        if (entry == null) {
+            return Redemption.Denied.NOT_FOUND;
+        }
+        boolean retry = entry.usedBy().contains(holder);
+        Redemption.Denied denial = retry ? entry.closed() : entry.denial();
+        if (denial != null) {
+            return denial;
+        }
+        if (entry.created() - host.instant().getEpochSecond() > CLOCK_TOLERANCE_SECONDS) {
+            return Redemption.Denied.CLOCK_BEHIND;
+        }
+        if (!gossip.pendingPeers().isEmpty()) {
+            return Redemption.Denied.MIGRATING;
+        }
+        if (!retry) {
+            try {
+                table.replace(entry.withUse(holder));
+            } catch (IOException _) { // `status` reports the cause
+                return Redemption.Denied.NOT_SAVED;
+            }
+        }
+        LOG.log(Level.INFO, "invitation redeemed id={0} node={1}", id, holder);
+        return new Redemption.Granted(keys.newest().secret());
+    }
+
+    private static long evictionHash(Standing keys) {
+        WireWriter ids = new WireWriter();
+        keys.evictions().stream().map(Eviction::evicted).sorted().forEach(ids::put);
+        return new WireReader(LabelledHash.of(Long.BYTES, "warren evicted nodes", ids.toBytes()))
+                .u64();
+    }
+
+    private static void requireRange(String field, long value, long max) throws RefusedException {
+        if (value < 1 || value > max) {
+            throw refused(field + " must be from 1 to " + max, null);
+        }
+    }
+
+    private static RefusedException refused(String error, @Nullable String hint) {
+        return new RefusedException(new Problem(error, hint));
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.invitation;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.host.JoinConnection;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.JoinInitiator;
+import warren.cluster.join.JoinToken;
+import warren.cluster.join.Redemption;
+import warren.cluster.join.RedemptionInitiator;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Identity;
+import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+import warren.cluster.secret.ClusterSecret;
+import warren.cluster.store.StateFiles;
+import warren.control.Problem;
+import warren.control.RefusedException;
+
+/// Exchanges an invitation for a token at its issuer. Blocks the calling thread.
+///
+/// The issuer binds each use to an identity. That identity is saved before it is sent, so a node
+/// that crashes or misses the reply can redeem the same use again.
+public final class Redeemer {
+    private static final int KIND = 'j';
+
+    private final Host host;
+    private final StateDirectory directory;
+    private final Invitation invitation;
+    private final Identity identity;
+
+    public Redeemer(Host host, StateDirectory directory, Invitation invitation) throws IOException {
+        this.host = host;
+        this.directory = directory;
+        this.invitation = invitation;
+        Identity earlier = loadIdentity();
+        this.identity = earlier != null ? earlier : Identity.generate(host.random());
+    }
+
+    public static Invitation parse(String text) throws RefusedException {
+        try {
+            return Invitation.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(
+                    new Problem(String.valueOf(e.getMessage()), "copy the whole line again"));
+        }
+    }
+
+    /// The identity with which the node must join.
+    public Identity identity() {
+        return identity;
+    }
+
+    /// Tries each of the issuer's addresses. The token lists the one that answered first.
+    ///
+    /// @param objection consulted before the invitation is used
+    public JoinToken redeem(JoinInitiator.Objection objection) throws RefusedException {
+        List<String> failures = new ArrayList<>();
+        for (HostPort seed : invitation.seeds()) {
+            for (InetAddress address : resolve(seed, failures)) {
+                try (JoinConnection connection = host.dial(address, seed.port())) {
+                    ClusterSecret secret = exchange(connection, objection);
+                    Set<HostPort> seeds = new LinkedHashSet<>(List.of(seed));
+                    seeds.addAll(invitation.seeds());
+                    return new JoinToken(invitation.cluster(), secret, List.copyOf(seeds));
+                } catch (RefusedException e) {
+                    throw e;
+                } catch (IOException e) {
+                    failures.add(seed + " (" + e.getMessage() + ")");
+                }
+            }
+        }
+        throw refused(
+                "the invitation's issuer did not answer: " + String.join(", ", failures),
+                "it must be running and reachable from this host",
+                true);
+    }
+
+    private static List<InetAddress> resolve(HostPort seed, List<String> failures) {
+        try {
+            return List.of(InetAddress.getAllByName(seed.host()));
+        } catch (UnknownHostException _) {
+            failures.add(seed + " (unknown host)");
+            return List.of();
+        }
+    }
+
+    private ClusterSecret exchange(JoinConnection connection, JoinInitiator.Objection objection)
+            throws IOException {
+        try (RedemptionInitiator initiator = new RedemptionInitiator(invitation)) {
+            connection.write(initiator.start(host.random()));
+            for (byte[] bytes = connection.read(); bytes != null; bytes = connection.read()) {
+                switch (initiator.onBytes(bytes)) {
+                    case null -> {}
+                    case RedemptionInitiator.Failed(String message) ->
+                            throw new IOException(message);
+                    case RedemptionInitiator.Authenticated(OverlayNetwork network) -> {
+                        String problem = objection.to(network);
+                        if (problem != null) {
+                            throw refused(problem, null, false);
+                        }
+                        saveIdentity();
+                        connection.write(initiator.claim(identity));
+                    }
+                    case RedemptionInitiator.Decided(Redemption decision) -> {
+                        return secret(decision);
+                    }
+                }
+            }
+            throw new IOException("connection closed");
+        }
+    }
+
+    private ClusterSecret secret(Redemption decision) throws IOException {
+        return switch (decision) {
+            case Redemption.Granted(ClusterSecret secret) -> secret;
+            case Redemption.Denied denied when denied.isTemporary() ->
+                    throw refused(denied.message(), "fix that, then try again", true);
+            case Redemption.Denied denied -> {
+                directory.delete(NodeFiles.PENDING_JOIN);
+                throw refused(
+                        denied.message(), "create another with `warren invite` on a member", false);
+            }
+        };
+    }
+
+    private void saveIdentity() throws RefusedException {
+        byte[] seed = identity.seed();
+        byte[] file =
+                StateFiles.seal(KIND, new WireWriter().u64(invitation.id().value()).put(seed));
+        try {
+            directory.write(NodeFiles.PENDING_JOIN, file);
+        } catch (IOException e) {
+            throw refused(String.valueOf(e.getMessage()), null, false);
+        } finally {
+            Arrays.fill(seed, (byte) 0);
+            Arrays.fill(file, (byte) 0);
+        }
+    }
+
+    /// Null unless an earlier attempt used this invitation.
+    private @Nullable Identity loadIdentity() throws IOException {
+        byte[] file = directory.read(NodeFiles.PENDING_JOIN);
+        if (file == null) {
+            return null;
+        }
+        byte[] seed = {};
+        try {
+            WireReader in = StateFiles.open(KIND, file, "pending join file");
+            long id = in.u64();
+            seed = in.take(Identity.SEED_LENGTH);
+            return id == invitation.id().value() ? Identity.ofSeed(seed) : null;
+        } catch (IllegalArgumentException e) {
+            throw refused(
+                    String.valueOf(e.getMessage()),
+                    "discard it with `warren leave --force`",
+                    false);
+        } finally {
+            Arrays.fill(seed, (byte) 0);
+            Arrays.fill(file, (byte) 0);
+        }
+    }
+
+    private static RefusedException refused(
+            String error, @Nullable String hint, boolean retryable) {
+        return new RefusedException(new Problem("cannot join: " + error, hint, retryable));
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import warren.control.InvitationStatus;
+import warren.control.InviteRequest;
+import warren.control.Message;
+import warren.control.NewInvitation;
+import warren.control.RevokeRequest;
+
+/// `warren invite`, `invite list` and `invite revoke`.
+final class InviteCommand {
+    private static final Option TTL =
+            Option.valued(
+                    "--ttl", "DURATION", "time until it expires, such as 15m or 7d (default: 1h)");
+    private static final Option USES =
+            Option.valued("--uses", "N", "number of nodes it admits (default: 1)");
+
+    static final Verb VERB =
+            new Verb(
+                    "invite",
+                    "print an invitation for a new node, or list or revoke invitations",
+                    List.of("[list|revoke]", "[ID]"),
+                    List.of(TTL, USES, Option.JSON),
+                    InviteCommand::run);
+
+    private InviteCommand() {}
+
+    private static int run(Words words, Console console) throws IOException, UsageException {
+        String action = words.optionalOperand(0);
+        if (action != null && (words.has(TTL) || words.has(USES))) {
+            throw new UsageException("--ttl and --uses apply only to a new invitation");
+        }
+        switch (action) {
+            case null -> create(words, console);
+            case "list" -> list(words, console);
+            case "revoke" -> revoke(words, console);
+            default -> throw new UsageException("expected list or revoke");
+        }
+        return Exit.DONE;
+    }
+
+    /// Standard output gets only the invitation, so that it can be piped.
+    private static void create(Words words, Console console) throws IOException, UsageException {
+        Duration ttl = words.duration(TTL, InviteRequest.DEFAULT_TTL, InviteRequest.MAX_TTL);
+        int uses = words.number(USES, 1, 1, InviteRequest.MAX_USES);
+        NewInvitation created = console.client().invite(new InviteRequest(ttl.toSeconds(), uses));
+        if (words.has(Option.JSON)) {
+            console.out().println(created.jsonText());
+            return;
+        }
+        console.err()
+                .printf(
+                        "Invitation %s admits %s until %s.%n",
+                        created.id(), uses == 1 ? "one node" : uses + " nodes", created.expires());
+        console.out().println(created.invitation());
+    }
+
+    private static void list(Words words, Console console) throws IOException, UsageException {
+        if (words.optionalOperand(1) != null) {
+            throw new UsageException("list takes no ID");
+        }
+        List<InvitationStatus> invitations = console.client().invitations();
+        if (words.has(Option.JSON)) {
+            console.out().println(Message.jsonText(invitations));
+            return;
+        }
+        Table table = new Table("ID", "STATE", "USED", "EXPIRES");
+        for (InvitationStatus each : invitations) {
+            table.add(
+                    each.id(),
+                    each.state(),
+                    each.usedBy().size() + "/" + each.uses(),
+                    each.expires());
+        }
+        table.print(console.out());
+    }
+
+    private static void revoke(Words words, Console console) throws IOException, UsageException {
+        String id = words.optionalOperand(1);
+        if (id == null) {
+            throw new UsageException("missing ID");
+        }
+        InvitationStatus revoked = console.client().revokeInvitation(new RevokeRequest(id));
+        if (words.has(Option.JSON)) {
+            console.out().println(revoked.jsonText());
+        } else if (!revoked.usedBy().isEmpty()) {
+            console.warn(
+                    "nodes that already used it keep their access: "
+                            + String.join(", ", revoked.usedBy()));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.ControlClient;
+import warren.control.InvitationStatus;
+import warren.control.NewInvitation;
+import warren.control.Problem;
+
+final class InviteCommandTest {
+    private static final String EXPIRES = "2030-01-02T03:04:05Z";
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    @AutoClose private FakeAgent agent;
+    private Path socket;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        socket = directory.resolve("agent.sock");
+        agent = new FakeAgent(socket);
+    }
+
+    @Test
+    void printsOnlyTheInvitationOnStandardOutput() throws Exception {
+        NewInvitation created = new NewInvitation("warren2.x", "ab", EXPIRES, 3);
+        agent.answer("/v1/invitations/create", 200, created.jsonText());
+        assertEquals("warren2.x\n", run(Exit.DONE, "invite --ttl 15m --uses 3"));
+        assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":900,\"uses\":3}"));
+        assertEquals(created.jsonText() + "\n", run(Exit.DONE, "invite --json"));
+        assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":3600,\"uses\":1}"));
+    }
+
+    @Test
+    void listsAndRevokes() throws Exception {
+        String entry = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd")).jsonText();
+        agent.answer("/v1/invitations", 200, "[" + entry + "]");
+        agent.answer("/v1/invitations/revoke", 200, entry);
+        assertEquals(
+                "ID  STATE  USED  EXPIRES\nab  open   1/3   " + EXPIRES + "\n",
+                run(Exit.DONE, "invite list"));
+        assertEquals("[" + entry + "]\n", run(Exit.DONE, "invite list --json"));
+        assertEquals("", run(Exit.DONE, "invite revoke ab"));
+        assertTrue(err.toString(UTF_8).contains("keep their access: cd"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "invite --ttl 0s",
+                "invite --ttl 366d",
+                "invite --ttl 5",
+                "invite --uses 0",
+                "invite other",
+                "invite list ab",
+                "invite list --uses 2",
+                "invite revoke",
+                "join - --wait soon"
+            })
+    void rejects(String line) {
+        run(Exit.USAGE, line);
+        assertEquals(List.of(), agent.requests());
+    }
+
+    @Test
+    void joinRetriesNeitherPermanentFailuresNorWithoutWait() throws Exception {
+        agent.answer("/v1/join", 409, new Problem("expired", null).jsonText());
+        run(Exit.FAILED, "join - --wait 5s");
+        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        run(Exit.FAILED, "join -");
+        assertEquals(2, agent.requests().size());
+    }
+
+    @Test
+    void joinGivesUpAfterTheWait() throws Exception {
+        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        run(Exit.FAILED, "join - --wait 1s");
+        assertTrue(err.toString(UTF_8).endsWith("warren: no answer\n"));
+    }
+
+    private String run(int exit, String line) {
+        out.reset();
+        Console console =
+                new Console(
+                        new ByteArrayInputStream("warren2.x".getBytes(UTF_8)),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        () -> new ControlClient(socket));
+        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
+        return out.toString(UTF_8);
+    }
+}

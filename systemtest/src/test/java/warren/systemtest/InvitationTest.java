@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
+import warren.lab.Await;
+import warren.lab.Command;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.Running;
+import warren.lab.WarrenNode;
+
+/// Invitations between real agents.
+@Tag("root")
+final class InvitationTest {
+    @AutoClose private final Lan lan = new Lan();
+    private final WarrenNode issuer = Dist.node(lan, "issuer", 1);
+    private final WarrenNode first = Dist.node(lan, "first", 2);
+    private String invitation;
+
+    @BeforeEach
+    void invite() {
+        first.launchAgent();
+        issuer.init();
+        invitation = issuer.warren("invite").orFail().out().strip();
+        first.await("its agent answers", agent -> agent.status() != null);
+    }
+
+    @Test
+    void twoSimultaneousJoinsAdmitExactlyOneAlsoAfterACrash() throws Exception {
+        WarrenNode second = Dist.node(lan, "second", 3);
+        second.startAgent();
+        List<Command.Result> results;
+        try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+            var one = threads.submit(() -> join(first));
+            var two = threads.submit(() -> join(second));
+            results = List.of(one.get(), two.get());
+        }
+        assertEquals(
+                List.of(0, 1),
+                results.stream().map(Command.Result::exit).sorted().toList(),
+                results::toString);
+        int lost = results.getFirst().exit() == 0 ? 1 : 0;
+        WarrenNode loser = List.of(first, second).get(lost);
+        assertFails("already been used", results.get(lost));
+        String logs = issuer.log() + first.log() + second.log();
+
+        issuer.stopAgent("KILL");
+        issuer.startAgent();
+        assertFails("already been used", join(loser));
+        assertEquals(1, issuer.ask(ControlClient::peers).size());
+
+        var list = issuer.json("invite", "list");
+        assertFalse((logs + list).contains("warren2."));
+        issuer.warren("invite", "revoke", list.at("/0/id").asString()).orFail();
+        assertFails("was revoked", join(loser));
+    }
+
+    /// Warren is already on the path, so the example skips its download.
+    @Test
+    void theCloudInitExampleWaitsForTheIssuerAndCanRunTwice() throws Exception {
+        String yaml =
+                Manual.read(Manual.ROOT.resolve("examples/cloud-init/user-data.yaml"))
+                        .replace("INVITATION", invitation);
+        String script = Manual.find("(?s)\nruncmd:\n  - \\|\n(.*)", yaml).getFirst();
+        Machine machine = first.machine();
+        machine.prependToPath(Path.of(Dist.launcher()).getParent().toString());
+        machine.write(
+                Manual.find("- path: (.*)", yaml).getFirst(),
+                Manual.find("content: (.*)", yaml).getFirst());
+        issuer.stopAgent("TERM");
+
+        Running setup = machine.start(machine.file("/run/setup.log"), "sh", "-c", script);
+        setup.await("it retries", Await.PATIENCE, () -> setup.output().contains("retrying"));
+        issuer.startAgent();
+        Await.until("the script exits", () -> !setup.isAlive());
+        assertEquals(0, setup.nsenter().exitValue(), setup::output);
+        first.awaitHealthy();
+
+        var id = first.json("status").at("/node/id");
+        issuer.stopAgent("TERM");
+        machine.run("sh", "-c", script).orFail();
+        assertEquals(id, first.json("status").at("/node/id"));
+    }
+
+    @Test
+    @Tag("long")
+    void aReleaseWithoutInvitationsGivesClearErrors() {
+        String old = Fixtures.path("old-release", "3e15212");
+        issuer.upgrade(old);
+        assertFails("a release without invitations", join(first));
+        assertFails("version", issuer.machine().run(Dist.launcher(), "invite"));
+        first.upgrade(old);
+        assertFails("another version", join(first));
+
+        issuer.upgrade(Dist.launcher());
+        first.upgrade(Dist.launcher());
+        join(first).orFail();
+    }
+
+    private Command.Result join(WarrenNode node) {
+        return node.warrenReading(invitation, "join", "-");
+    }
+
+    private static void assertFails(String reason, Command.Result result) {
+        assertEquals(1, result.exit(), result::toString);
+        assertTrue(result.err().contains(reason), result::toString);
+    }
+}
