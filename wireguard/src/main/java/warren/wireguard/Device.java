@@ -4,9 +4,11 @@ package warren.wireguard;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
@@ -108,6 +110,40 @@ public final class Device {
     ///
     /// @param key copied
     public void setPrivateKey(PrivateKey key) {
+        replaceStaticKeys(key, Peer::setStaticKeys);
+    }
+
+    /// Like [#setPrivateKey], but established sessions keep sending until they are renewed or
+    /// expire.
+    public void rotatePrivateKey(PrivateKey key) {
+        replaceStaticKeys(key, (peer, keys) -> peer.handshake().setStaticKeys(keys));
+    }
+
+    /// Gives a peer another public key, and keeps its configuration, counters and sessions. If it
+    /// is in use, a handshake
+    /// starts at once; equal keys do only that. Does nothing if `from` is unknown, or if `to`
+    /// belongs to another peer or this device.
+    public void rotatePeerKey(PublicKey from, PublicKey to, long nowNanos, Outbox outbox) {
+        writing.lock();
+        try {
+            Peer peer = peers.get(from);
+            if (peer == null
+                    || Objects.equals(to, publicKey())
+                    || peers.getOrDefault(to, peer) != peer) {
+                return;
+            }
+            if (!from.equals(to)) {
+                peers.remove(from);
+                peer.setPublicKey(to, staticKeys);
+                peers.put(to, peer);
+            }
+            peer.restartHandshake(nowNanos, outbox);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private void replaceStaticKeys(PrivateKey key, BiConsumer<Peer, @Nullable StaticKeys> update) {
         writing.lock();
         try {
             StaticKeys before = staticKeys;
@@ -120,7 +156,7 @@ public final class Device {
             if (after != null) {
                 removePeer(after.publicKey);
             }
-            peers.values().forEach(peer -> peer.setStaticKeys(after));
+            peers.values().forEach(peer -> update.accept(peer, after));
             if (before != null) {
                 before.destroy();
             }

@@ -13,6 +13,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import warren.net.Endpoint;
+import warren.net.PublicKey;
 
 /// The two transport keys of one session. A peer has up to three sessions, see [KeypairSlots].
 ///
@@ -24,6 +25,7 @@ import warren.net.Endpoint;
 public final class Keypair {
     private final Peer peer;
     private final IndexTable.Entry entry;
+    private final PublicKey peerKey;
     private final int remoteIndex;
     private final boolean initiator;
     private final long createdNanos;
@@ -55,6 +57,7 @@ public final class Keypair {
             int lanes) {
         this.peer = entry.peer;
         this.entry = entry;
+        this.peerKey = entry.peer.publicKey();
         this.remoteIndex = remoteIndex;
         this.initiator = initiator;
         this.createdNanos = nowNanos;
@@ -220,5 +223,10 @@ public final class Keypair {
         int multiple = MessageLayout.PADDING_MULTIPLE;
         int padded = (last + multiple - 1) & -multiple;
         return length - last + (mtu > 0 ? Math.min(padded, mtu) : padded);
+    }
+
+    /// The peer's public key at the time of the handshake.
+    PublicKey peerKey() {
+        return peerKey;
     }
 }

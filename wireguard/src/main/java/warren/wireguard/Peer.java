@@ -22,7 +22,7 @@ public final class Peer {
     private record Left(Endpoint endpoint, long untilNanos) {}
 
     private final Device device;
-    private final PublicKey publicKey;
+    private volatile PublicKey publicKey;
     private final PeerHandshake handshake;
     private final KeypairSlots slots = new KeypairSlots();
     private final PeerTimers timers = new PeerTimers();
@@ -145,7 +145,7 @@ public final class Peer {
         return sentBytes.sum();
     }
 
-    /// Wall time of the last completed handshake; null before the first.
+    /// Wall time of the last completed handshake; null before the first with this public key.
     public @Nullable Instant lastHandshake() {
         return lastHandshake;
     }
@@ -236,7 +236,7 @@ public final class Peer {
         roam(source, nowNanos);
         receivedBytes.add(bytes);
         if (slots.confirm(keypair)) {
-            handshakeCompleted();
+            handshakeCompleted(keypair);
             if (!staged.isEmpty()) {
                 outbox.flush(this);
             }
@@ -284,7 +284,7 @@ public final class Peer {
     void completed(Keypair keypair, Arrival arrival) {
         slots.addInitiated(keypair);
         sessionBegun(MessageLayout.RESPONSE_LENGTH, arrival);
-        handshakeCompleted();
+        handshakeCompleted(keypair);
         sendKeepalive(arrival.outbox());
     }
 
@@ -324,6 +324,22 @@ public final class Peer {
     void setStaticKeys(@Nullable StaticKeys staticKeys) {
         handshake.setStaticKeys(staticKeys);
         slots.endSending();
+    }
+
+    void setPublicKey(PublicKey key, @Nullable StaticKeys staticKeys) {
+        synchronized (slots) {
+            publicKey = key;
+            lastHandshake = null;
+        }
+        handshake.peerKeyChanged(staticKeys);
+    }
+
+    /// Starts a handshake now if there is a session to replace or a packet is waiting.
+    void restartHandshake(long nowNanos, Outbox outbox) {
+        handshake.allowInitiation();
+        if (canSend(nowNanos) || !staged.isEmpty()) {
+            initiate(false, nowNanos, outbox);
+        }
     }
 
     void onTimer(long nowNanos, Outbox outbox) {
@@ -411,10 +427,15 @@ public final class Peer {
         timers.received(arrival.nowNanos());
     }
 
-    private void handshakeCompleted() {
+    /// A session that began before the peer's key changed does not authenticate the new key.
+    private void handshakeCompleted(Keypair keypair) {
         renewedOnReceive = false;
-        timers.handshakeCompleted();
-        lastHandshake = device.wallTime();
+        synchronized (slots) {
+            if (keypair.peerKey().equals(publicKey)) {
+                timers.handshakeCompleted();
+                lastHandshake = device.wallTime();
+            }
+        }
     }
 
     /// Learns the peer's new endpoint, unless it lies inside the tunnel. A host that has lost its

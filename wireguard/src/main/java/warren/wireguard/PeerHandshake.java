@@ -21,7 +21,7 @@ final class PeerHandshake {
     private final Deadline nextInitiation = new Deadline();
 
     @GuardedBy("this")
-    private final PeerCookie cookie;
+    private PeerCookie cookie;
 
     @GuardedBy("this")
     private PresharedKey preshared = PresharedKey.none();
@@ -64,6 +64,18 @@ final class PeerHandshake {
             Arrays.fill(staticShared, (byte) 0);
         }
         staticShared = staticKeys == null ? null : staticKeys.agree(peer.publicKey().toBytes());
+    }
+
+    /// Timestamps start again, because replay protection is per public key.
+    synchronized void peerKeyChanged(@Nullable StaticKeys staticKeys) {
+        setStaticKeys(staticKeys);
+        cookie = new PeerCookie(peer.publicKey());
+        greatestTimestamp = Tai64n.ZERO;
+        floodLimit.cancel();
+    }
+
+    void allowInitiation() {
+        nextInitiation.cancel();
     }
 
     /// Forgets the handshake in progress, and when we last sent an initiation.

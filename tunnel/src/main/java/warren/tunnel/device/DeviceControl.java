@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.ErrnoException;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 import warren.net.PeerState;
 import warren.net.PublicKey;
 import warren.tunnel.uapi.UapiLine;
@@ -118,6 +119,22 @@ final class DeviceControl implements UapiTarget {
                     LockSupport.unpark(timer);
                 }
             }
+        }
+    }
+
+    @Override
+    public int rotate(KeyChange change) {
+        synchronized (lock) {
+            if (change.privateKey() != null) {
+                device.rotatePrivateKey(change.privateKey());
+                timestamps.replace(device.publicKey());
+            }
+            change.peers()
+                    .forEach(
+                            (from, to) ->
+                                    device.rotatePeerKey(from, to, nanoClock.getAsLong(), outbox));
+            drain();
+            return 0;
         }
     }
 

@@ -71,9 +71,28 @@ final class StoredTimestamps implements TimestampSource {
                 current = unkept();
                 return;
             }
-            Path file = directory.resolve("handshake-" + hash(key));
+            Path file = file(key);
             current = new IncreasingTimestamps(clock, read(file), bound -> write(file, bound));
         }
+    }
+
+    /// Like [#use], and deletes the file of the previous key, which is never used again.
+    void replace(@Nullable PublicKey key) {
+        synchronized (lock) {
+            PublicKey retired = owner;
+            use(key);
+            if (retired != null && !Objects.equals(retired, key)) {
+                try {
+                    Files.deleteIfExists(file(retired));
+                } catch (IOException e) {
+                    warn(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+    }
+
+    private Path file(PublicKey key) {
+        return directory.resolve("handshake-" + hash(key));
     }
 
     private TimestampSource unkept() {

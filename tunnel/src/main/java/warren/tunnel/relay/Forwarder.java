@@ -4,6 +4,7 @@ package warren.tunnel.relay;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.wireguard.Blake2s;
@@ -112,17 +113,24 @@ final class Forwarder {
         return members.withId(indices.owner(sender, index, second));
     }
 
-    /// The member whose public key made the initiation's mac1.
+    /// The member whose public key made the initiation's mac1. Current keys go first, so that a
+    /// member cannot divert handshakes by announcing another's key as its next.
     private @Nullable Member invited(Members members, MemorySegment memory, long offset) {
         MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, initiation, 0, initiation.length);
-        int end = MessageLayout.INITIATION_MAC1;
-        for (int i = 0; i < members.all.size(); i++) {
-            Member member = members.all.get(i);
-            hash.beginKeyed(mac1.length, member.mac1Key).update(initiation, 0, end).finish(mac1, 0);
-            if (Arrays.equals(mac1, 0, mac1.length, initiation, end, end + mac1.length)) {
-                return member;
+        for (int rank = 0; rank < RotatedKeys.MAX; rank++) {
+            for (int i = 0; i < members.all.size(); i++) {
+                List<byte[]> keys = members.all.get(i).mac1Keys;
+                if (rank < keys.size() && hasMac1(keys.get(rank))) {
+                    return members.all.get(i);
+                }
             }
         }
         return null;
+    }
+
+    private boolean hasMac1(byte[] key) {
+        int end = MessageLayout.INITIATION_MAC1;
+        hash.beginKeyed(mac1.length, key).update(initiation, 0, end).finish(mac1, 0);
+        return Arrays.equals(mac1, 0, mac1.length, initiation, end, end + mac1.length);
     }
 }

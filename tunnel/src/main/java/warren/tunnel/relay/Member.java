@@ -2,6 +2,7 @@
 package warren.tunnel.relay;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.linux.udp.ReceiveBatch;
 import warren.linux.udp.SendBatch;
@@ -18,10 +19,12 @@ final class Member {
 
     private static final long HANDSHAKE_BURST_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    /// The key under which it is listed. It identifies the member, also after key rotations.
     final PublicKey key;
     final Endpoint endpoint;
 
-    final byte[] mac1Key;
+    /// The mac1 keys of its current WireGuard key and, during a rotation, its next one.
+    volatile List<byte[]> mac1Keys;
 
     /// The first bytes of a hash of the key. So nobody makes up a key that has another's.
     final long id;
@@ -36,8 +39,13 @@ final class Member {
     Member(PublicKey key, Endpoint endpoint) {
         this.key = key;
         this.endpoint = endpoint;
-        this.mac1Key = CookieKeys.mac1Key(key);
-        this.id = ByteBuffer.wrap(mac1Key).getLong();
+        this.mac1Keys = List.of(CookieKeys.mac1Key(key));
+        this.id = ByteBuffer.wrap(mac1Keys.getFirst()).getLong();
+    }
+
+    /// Called by the thread that reads the members file.
+    void useKeys(List<PublicKey> keys) {
+        mac1Keys = keys.stream().map(CookieKeys::mac1Key).toList();
     }
 
     void heard(ReceiveBatch batch, int slot) {

@@ -4,6 +4,7 @@ package warren.tunnel.relay;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
@@ -43,8 +44,8 @@ final class Members {
         }
     }
 
-    /// Reads lines `KEY ENDPOINT`, and before them `limit MBIT` if it is there. Skips those that
-    /// are wrong, or repeat a key or an endpoint.
+    /// Reads lines `KEY ENDPOINT` and [RotatedKeys], and before them `limit MBIT` if it is there.
+    /// Skips those that are wrong, or repeat a key or an endpoint.
     ///
     /// @param before whose members go on where their line is the same
     static Members parse(List<String> lines, Members before) {
@@ -58,8 +59,12 @@ final class Members {
                 all.add(member);
             }
         }
+        Map<PublicKey, List<PublicKey>> rotated = RotatedKeys.parse(lines);
+        all.forEach(
+                member -> member.useKeys(rotated.getOrDefault(member.key, List.of(member.key))));
         int mbit = limited ? Integer.parseInt(lines.getFirst().substring(6)) : RelayOptions.MBIT;
-        return new Members(List.copyOf(all), mbit, lines.size() - first - all.size());
+        return new Members(
+                List.copyOf(all), mbit, lines.size() - first - all.size() - rotated.size());
     }
 
     private static @Nullable Member member(String line, Members before) {

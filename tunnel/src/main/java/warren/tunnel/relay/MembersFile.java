@@ -16,8 +16,8 @@ import warren.tunnel.uapi.DirectoryWatch;
 final class MembersFile {
     private static final System.Logger LOG = System.getLogger(MembersFile.class.getName());
 
-    /// A line has at most 100 characters.
-    private static final int BYTES_MAX = Members.MAX * 100;
+    /// A member's two lines have at most 240 characters.
+    private static final int BYTES_MAX = Members.MAX * 240;
 
     private final Path file;
     private final EventFd changed;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 
 /// Reads and changes a running userspace device, ours or `wireguard-go`, through its UAPI socket.
 /// Immutable and thread-safe. Each request opens a connection of its own, so it also reaches a
@@ -44,6 +45,16 @@ public final class UapiClient {
         try (UapiOutput out = new UapiOutput()) {
             UapiConfigWriter.write(change, out);
             exchange(out, "set " + socket);
+        }
+    }
+
+    /// Changes keys and keeps sessions.
+    ///
+    /// @throws IOException as [#get()]; devices without this extension close the connection
+    public void rotate(KeyChange change) throws IOException {
+        try (UapiOutput out = new UapiOutput()) {
+            UapiRotateCodec.write(change, out);
+            exchange(out, "rotate " + socket);
         }
     }
 

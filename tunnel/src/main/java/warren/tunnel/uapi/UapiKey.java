@@ -29,7 +29,9 @@ enum UapiKey {
     LAST_HANDSHAKE_TIME_NSEC("last_handshake_time_nsec"),
     RX_BYTES("rx_bytes"),
     TX_BYTES("tx_bytes"),
-    ERRNO("errno");
+    ERRNO("errno"),
+    /// Warren's extension, in `rotate=1` requests only.
+    NEW_PUBLIC_KEY("new_public_key");
 
     private static final Map<String, UapiKey> BY_TEXT =
             Arrays.stream(values()).collect(Collectors.toMap(key -> key.text, Function.identity()));

@@ -2,10 +2,13 @@
 package warren.tunnel.uapi;
 
 import java.util.List;
+import warren.net.KeyChange;
 
 /// A whole request from a UAPI connection. Immutable.
 sealed interface UapiRequest {
     record Set(List<UapiLine> lines) implements UapiRequest {}
+
+    record Rotate(KeyChange change) implements UapiRequest {}
 
     /// An invalid request. It changes nothing and is answered with a positive `errno`.
     ///

@@ -53,6 +53,9 @@ final class UapiRequestParser implements AutoCloseable {
         if (input.is("set=1")) {
             return set();
         }
+        if (input.is("rotate=1")) {
+            return UapiRotateCodec.read(input);
+        }
         return input.is("get=1") ? get() : Simple.HANG_UP;
     }
 
@@ -152,6 +155,7 @@ final class UapiRequestParser implements AutoCloseable {
                     LAST_HANDSHAKE_TIME_NSEC,
                     RX_BYTES,
                     TX_BYTES,
+                    NEW_PUBLIC_KEY,
                     ERRNO ->
                     null;
         };
@@ -182,6 +186,7 @@ final class UapiRequestParser implements AutoCloseable {
                     LAST_HANDSHAKE_TIME_NSEC,
                     RX_BYTES,
                     TX_BYTES,
+                    NEW_PUBLIC_KEY,
                     ERRNO ->
                     null;
         };

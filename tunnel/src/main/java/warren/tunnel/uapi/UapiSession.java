@@ -7,6 +7,7 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
 import java.util.List;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 
 /// One connection to the UAPI socket: reads a request and answers it, until the client hangs up. An
 /// answer is complete before its first byte is sent, so a client that does not read blocks only its
@@ -27,6 +28,7 @@ final class UapiSession {
                 more =
                         switch (parser.next()) {
                             case UapiRequest.Set(List<UapiLine> lines) -> set(lines);
+                            case UapiRequest.Rotate(KeyChange change) -> rotate(change);
                             case UapiRequest.Refused refused -> {
                                 answer(refused.errno());
                                 yield !refused.last();
@@ -46,6 +48,17 @@ final class UapiSession {
             answer(target.apply(lines));
         } finally {
             UapiRequestParser.destroy(lines);
+        }
+        return true;
+    }
+
+    private boolean rotate(KeyChange change) throws IOException {
+        try {
+            answer(target.rotate(change));
+        } finally {
+            if (change.privateKey() != null) {
+                change.privateKey().destroy();
+            }
         }
         return true;
     }

@@ -192,6 +192,7 @@ final class UapiStateCodec {
                         PUBLIC_KEY,
                         REMOVE,
                         UPDATE_ONLY,
+                        NEW_PUBLIC_KEY,
                         REPLACE_ALLOWED_IPS,
                         ERRNO ->
                         true;

@@ -2,7 +2,9 @@
 package warren.tunnel.uapi;
 
 import java.util.List;
+import warren.linux.errno.Errno;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 
 /// A device behind a UAPI socket. Implementations are thread-safe.
 public interface UapiTarget {
@@ -14,4 +16,11 @@ public interface UapiTarget {
     /// @return 0, or the positive error number if the operating system refused a line; the lines
     ///     before it have been applied then
     int apply(List<UapiLine> lines);
+
+    /// Changes keys and keeps sessions. The caller wipes the private key.
+    ///
+    /// @return 0, or a positive error number
+    default int rotate(KeyChange change) {
+        return Errno.EINVAL;
+    }
 }

@@ -64,6 +64,24 @@ class ForwarderTest {
     }
 
     @Test
+    void sessionsSurviveARotationAndHandshakesFindTheNewKeys() {
+        connect();
+        List<Member> later = Members.parse(List.of(line(8), line(9), line(2)), Members.NONE).all;
+        lines.add(new RotatedKeys(b.key, List.of(later.get(0).key, later.get(1).key)).line());
+        lines.add(new RotatedKeys(a.key, List.of(a.key, later.get(0).key)).line());
+        members = Members.parse(lines, members);
+
+        assertEquals(0, members.skipped);
+        assertSame(b, receiver(a, Messages.data(B_INDEX, 32)));
+        assertSame(
+                b,
+                receiver(hostile, Messages.initiation(later.get(0), 1)),
+                "a current key beats a next key");
+        assertSame(b, receiver(hostile, Messages.initiation(later.get(1), 2)));
+        assertNull(receiver(hostile, Messages.initiation(later.get(2), 3)), "the retired key");
+    }
+
+    @Test
     void anIndexMeansNothingToAMemberWhoWasNotToldIt() {
         connect();
         assertNull(receiver(hostile, Messages.data(A_INDEX, 32)));

@@ -14,7 +14,7 @@ final class Messages {
         byte[] message = message(1, MessageLayout.INITIATION_LENGTH, sender);
         int end = MessageLayout.INITIATION_MAC1;
         new Blake2s()
-                .beginKeyed(MessageLayout.MAC, to.mac1Key)
+                .beginKeyed(MessageLayout.MAC, to.mac1Keys.getFirst())
                 .update(message, 0, end)
                 .finish(message, end);
         return message;

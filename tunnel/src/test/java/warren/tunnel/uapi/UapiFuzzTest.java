@@ -17,7 +17,7 @@ class UapiFuzzTest {
             while (more) {
                 more =
                         switch (parser.next()) {
-                            case UapiRequest.Set _ -> true;
+                            case UapiRequest.Set _, UapiRequest.Rotate _ -> true;
                             case UapiRequest.Refused refused -> !refused.last();
                             case UapiRequest.Simple simple -> simple == UapiRequest.Simple.GET;
                         };
