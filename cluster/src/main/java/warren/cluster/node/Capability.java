@@ -12,7 +12,10 @@ public enum Capability {
     /// Accepts pushed name pages and forwards them.
     NAME_PUSH(0),
     /// Replicates the table of named networks.
-    NETWORKS(1);
+    NETWORKS(1),
+
+    /// Follows its peers' key rotations: answers key notices, and relays them.
+    KEY_ROTATION(2);
 
     private final int bit;
 

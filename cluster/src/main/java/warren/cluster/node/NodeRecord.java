@@ -27,6 +27,7 @@ public final class NodeRecord implements ParsedRecord {
     private final NodeContent content;
     private final Set<Capability> capabilities;
     private final @Nullable String version;
+    private final @Nullable PublicKey nextKey;
     private final int tag;
 
     NodeRecord(
@@ -35,13 +36,15 @@ public final class NodeRecord implements ParsedRecord {
             PublicKey agreementKey,
             NodeContent content,
             Set<Capability> capabilities,
-            @Nullable String version) {
+            @Nullable String version,
+            @Nullable PublicKey nextKey) {
         this.bytes = bytes;
         this.identity = identity;
         this.agreementKey = agreementKey;
         this.content = content;
         this.capabilities = Set.copyOf(capabilities);
         this.version = version;
+        this.nextKey = nextKey;
         this.tag = new WireReader(LabelledHash.of(4, "warren record tag", bytes)).u32();
     }
 
@@ -59,13 +62,30 @@ public final class NodeRecord implements ParsedRecord {
             Set<Capability> capabilities,
             Identity identity,
             ClusterId cluster) {
-        return sign(content, capabilities, ReleaseVersion.CURRENT, identity, cluster);
+        return sign(content, capabilities, ReleaseVersion.CURRENT, null, identity, cluster);
+    }
+
+    /// Signs `content` and announces the WireGuard key that will replace its key, unless the record
+    /// is full.
+    public static NodeRecord signWithNextKey(
+            NodeContent content,
+            @Nullable PublicKey nextKey,
+            Identity identity,
+            ClusterId cluster) {
+        return sign(
+                content,
+                EnumSet.allOf(Capability.class),
+                ReleaseVersion.CURRENT,
+                nextKey,
+                identity,
+                cluster);
     }
 
     private static NodeRecord sign(
             NodeContent content,
             Set<Capability> capabilities,
             @Nullable String version,
+            @Nullable PublicKey nextKey,
             Identity identity,
             ClusterId cluster) {
         byte[] body =
@@ -74,13 +94,17 @@ public final class NodeRecord implements ParsedRecord {
                                 NodeRecordCodec.encode(
                                         content, identity.key(), identity.agreementKey()))
                         .put(NodeRecordCodec.releaseFields(capabilities, version))
+                        .put(nextKey == null ? new byte[0] : NodeRecordCodec.nextKeyField(nextKey))
                         .toBytes();
         if (body.length + IdentityKey.SIGNATURE_LENGTH > MAX_LENGTH) {
+            if (nextKey != null) {
+                return sign(content, capabilities, version, null, identity, cluster);
+            }
             if (version != null) {
-                return sign(content, capabilities, null, identity, cluster);
+                return sign(content, capabilities, null, null, identity, cluster);
             }
             if (!capabilities.isEmpty()) {
-                return sign(content, Set.of(), null, identity, cluster);
+                return sign(content, Set.of(), null, null, identity, cluster);
             }
             throw new IllegalArgumentException(
                     "the node record would be too long: too many claims, or host"
@@ -90,7 +114,13 @@ public final class NodeRecord implements ParsedRecord {
         byte[] bytes = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, bytes, body.length, signature.length);
         return new NodeRecord(
-                bytes, identity.key(), identity.agreementKey(), content, capabilities, version);
+                bytes,
+                identity.key(),
+                identity.agreementKey(),
+                content,
+                capabilities,
+                version,
+                nextKey);
     }
 
     /// Reads a record without checking its signature. The bytes are copied.
@@ -135,6 +165,10 @@ public final class NodeRecord implements ParsedRecord {
     /// The release of this process.
     public static String currentVersion() {
         return ReleaseVersion.CURRENT;
+    }
+
+    public WireguardKeys wireguardKeys() {
+        return new WireguardKeys(content.wireguardKey(), nextKey);
     }
 
     public String name() {

@@ -12,6 +12,7 @@ import warren.cluster.node.ParsedRecord.Malformed;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.wireguard.X25519;
 
 /// The bytes of a node record.
 ///
@@ -52,6 +53,7 @@ public final class NodeRecordCodec {
     private static final int RELAYS = 22;
     private static final int CAPABILITIES = 23;
     private static final int RELEASE = 24;
+    private static final int NEXT_KEY = 25;
 
     static final int AGREEMENT_KEY_LENGTH = 32;
     private static final int HEADER_LENGTH = 1 + IdentityKey.LENGTH + AGREEMENT_KEY_LENGTH + 8;
@@ -116,6 +118,11 @@ public final class NodeRecordCodec {
         return out.toBytes();
     }
 
+    /// The field that follows [#releaseFields] during a key rotation.
+    static byte[] nextKeyField(PublicKey key) {
+        return new WireWriter().field(NEXT_KEY, key.toBytes()).toBytes();
+    }
+
     static ParsedRecord parse(byte[] bytes) {
         if (bytes.length < MIN_LENGTH) {
             return Malformed.TOO_SHORT;
@@ -150,7 +157,8 @@ public final class NodeRecordCodec {
                         agreementKey,
                         content,
                         fields.capabilities,
-                        fields.version);
+                        fields.version,
+                        fields.nextKey);
     }
 
     private static byte[] claims(List<Claim> claims, boolean asked) {
@@ -182,6 +190,7 @@ public final class NodeRecordCodec {
         private boolean leaving;
         private Set<Capability> capabilities = Set.of();
         private @Nullable String version;
+        private @Nullable PublicKey nextKey;
 
         void read(int tag, WireReader in) {
             switch (tag) {
@@ -202,6 +211,10 @@ public final class NodeRecordCodec {
                 }
                 case CAPABILITIES -> capabilities = Capability.decode(in.take(in.remaining()));
                 case RELEASE -> version = ReleaseVersion.decode(in.take(in.remaining()));
+                case NEXT_KEY -> {
+                    byte[] value = in.take(in.remaining());
+                    nextKey = value.length == X25519.LENGTH ? new PublicKey(value) : null;
+                }
                 default -> {
                     return; // a field of a later version
                 }

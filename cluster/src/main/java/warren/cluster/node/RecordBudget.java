@@ -34,6 +34,14 @@ public final class RecordBudget {
         return Math.max(0, NodeRecordCodec.length(grown) + RELEASE_LENGTH - NodeRecord.MAX_LENGTH);
     }
 
+    /// Whether [NodeRecord#signWithNextKey] has room for the key.
+    public static boolean fitsNextKey(NodeContent content) {
+        return NodeRecordCodec.length(content)
+                        + RELEASE_LENGTH
+                        + NodeRecordCodec.nextKeyField(content.wireguardKey()).length
+                <= NodeRecord.MAX_LENGTH;
+    }
+
     /// The error message for a change with this [#excess].
     public static String overflow(String change, int excess) {
         return "%s would make the node record too long (%d bytes, at most %d)"
