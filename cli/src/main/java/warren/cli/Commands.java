@@ -28,6 +28,7 @@ final class Commands {
                     WhyCommand.VERB,
                     PingCommand.VERB,
                     DoctorCommand.VERB,
+                    KeyCommand.VERB,
                     SecretCommand.VERB,
                     TrustCommand.VERB,
                     EvictCommand.VERB,

@@ -80,6 +80,9 @@ final class StatusText {
         facts.add("network", status.network());
         facts.add("address", node.address());
         facts.add("public key", node.publicKey());
+        if (status.key() != null) {
+            facts.add("key age", KeyCommand.age(status.key()));
+        }
         facts.add("tunnel", node.tunnel());
         facts.add("blocks", String.join(", ", node.blocks()));
         facts.add("endpoints", String.join(", ", node.endpoints()));

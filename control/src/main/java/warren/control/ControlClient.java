@@ -62,6 +62,15 @@ public final class ControlClient {
                 InvitationStatus.class, http.post("/v1/invitations/revoke", request.json(), QUICK));
     }
 
+    public KeyStatus key() throws IOException {
+        return Message.read(KeyStatus.class, http.get("/v1/key", QUICK));
+    }
+
+    /// Starts a rotation, and returns the status of the key that it replaces.
+    public KeyStatus rotateKey() throws IOException {
+        return Message.read(KeyStatus.class, http.post("/v1/key/rotate", new byte[0], PATIENT));
+    }
+
     public SecretStatus secret() throws IOException {
         return Message.read(SecretStatus.class, http.get("/v1/secret", QUICK));
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peers how many of the others it reaches; null while uninitialised
 /// @param unencrypted names of the nodes to which it sends containers' packets unencrypted
 /// @param peerVersions how many peers run each release, the most common first
+/// @param key the WireGuard key; null while uninitialised, and from older agents
 public record Status(
         State state,
         @Nullable String cluster,
@@ -26,7 +27,8 @@ public record Status(
         @Nullable SecretStatus secret,
         @Nullable PeerCount peers,
         List<String> unencrypted,
-        List<VersionCount> peerVersions)
+        List<VersionCount> peerVersions,
+        @Nullable KeyStatus key)
         implements Message {
 
     /// Whether the node belongs to a cluster. The words are part of the API.
@@ -68,6 +70,31 @@ public record Status(
                 peers,
                 unencrypted,
                 List.of());
+    }
+
+    public Status(
+            State state,
+            @Nullable String cluster,
+            @Nullable String network,
+            @Nullable NodeStatus node,
+            List<ContainerStatus> containers,
+            List<String> problems,
+            @Nullable SecretStatus secret,
+            @Nullable PeerCount peers,
+            List<String> unencrypted,
+            List<VersionCount> peerVersions) {
+        this(
+                state,
+                cluster,
+                network,
+                node,
+                containers,
+                problems,
+                secret,
+                peers,
+                unencrypted,
+                peerVersions,
+                null);
     }
 
     public Status {

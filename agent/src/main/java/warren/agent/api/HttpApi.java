@@ -63,6 +63,8 @@ public final class HttpApi implements AutoCloseable {
                         answer(RevokeRequest.class, it -> agent.node().invitations().revoke(it)))
                 .get("/v1/secret", answer(() -> agent.node().secret()))
                 .post("/v1/secret/rotate", answer(() -> agent.node().rotate()))
+                .get("/v1/key", answer(() -> agent.node().key()))
+                .post("/v1/key/rotate", answer(() -> agent.node().rotateKey()))
                 .get("/v1/trust", answer(() -> agent.node().trust()))
                 .post("/v1/trust", answer(TrustRequest.class, it -> agent.node().trust(it)))
                 .post("/v1/evict", answer(NodeRequest.class, it -> agent.node().evict(it)))

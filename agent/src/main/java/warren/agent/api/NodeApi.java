@@ -11,6 +11,7 @@ import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
 import warren.control.Explanation;
+import warren.control.KeyStatus;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
@@ -30,6 +31,11 @@ public interface NodeApi {
 
     /// Creates a new cluster secret. The nodes then pass it on by themselves.
     SecretStatus rotate() throws IOException;
+
+    KeyStatus key() throws IOException;
+
+    /// Starts a rotation of the WireGuard key, and returns without waiting for it.
+    KeyStatus rotateKey() throws IOException;
 
     /// The subnets that this node trusts.
     Trust trust() throws IOException;

@@ -25,11 +25,13 @@ import warren.cluster.gossip.Unreadable;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.WireguardKeys;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
@@ -353,6 +355,30 @@ public final class GossipLoop {
     /// sent, so that no sequence number is used twice.
     public void publish(UnaryOperator<NodeContent> change) {
         loop.offer(() -> publishNow(change, 0));
+    }
+
+    /// Publishes this node's keys. The record is saved when this returns.
+    public void publishKeys(WireguardKeys keys) throws IOException {
+        loop.run(
+                () -> {
+                    if (ledger.renew(keys)) {
+                        gossip.publish(ledger.own(), host.nanoTime());
+                        publishView();
+                    }
+                },
+                PATIENCE);
+    }
+
+    /// Verifies and stores a record that a known member sent outside the tunnel.
+    public void learn(NodeRecord record) {
+        loop.offer(
+                () -> {
+                    if (gossip.member(record.id()) != null) {
+                        gossip.learn(
+                                List.of(new KnownNode(record, MemberState.ALIVE, 1)),
+                                host.nanoTime());
+                    }
+                });
     }
 
     /// This node's record with a sequence number above `sequence`. Publishes a new one if

@@ -3,14 +3,18 @@ package warren.agent.member;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
+import warren.cluster.node.WireguardKeys;
+import warren.net.PublicKey;
 
 /// This node's own record, and on disk what gossip knows. The record is saved before others hear of
 /// it, so that no sequence number is used twice. Confined to the gossip loop.
@@ -62,14 +66,30 @@ final class Ledger {
     ///
     /// @return whether there is a newer record
     boolean renew(UnaryOperator<NodeContent> change, long known) throws IOException {
+        return renew(change, own.wireguardKeys().next(), known);
+    }
+
+    boolean renew(WireguardKeys keys) throws IOException {
+        return renew(content -> content.withWireguardKey(keys.current()), keys.next(), 0);
+    }
+
+    private boolean renew(
+            UnaryOperator<NodeContent> change, @Nullable PublicKey nextKey, long known)
+            throws IOException {
         NodeContent changed = change.apply(wanted.withSequence(own.sequence()));
         NodeContent content = RecordBudget.trim(changed);
-        boolean newer = !content.equals(own.content()) || known >= own.sequence();
+        boolean newer =
+                !content.equals(own.content())
+                        || known >= own.sequence()
+                        || !Objects.equals(nextKey, own.wireguardKeys().next());
         if (newer) {
             long sequence = Math.max(own.sequence(), known) + 1;
             NodeRecord next =
-                    NodeRecord.sign(
-                            content.withSequence(sequence), node.identity(), node.cluster().id());
+                    NodeRecord.signWithNextKey(
+                            content.withSequence(sequence),
+                            nextKey,
+                            node.identity(),
+                            node.cluster().id());
             saveRecords(next);
             own = next;
         }

@@ -18,8 +18,7 @@ import warren.control.Durations;
 
 /// Keeps the age of the cluster secret across restarts, as `TAG AGE SAVED_AT NODE_ID` in seconds.
 /// The wall clock only measures the time since the last write. Losing the file delays one rotation,
-/// so
-/// errors do not stop the node. Not thread-safe.
+/// so errors do not stop the node. Not thread-safe.
 final class SecretAgeFile {
     private static final Logger LOG = System.getLogger(SecretAgeFile.class.getName());
     private static final Pattern LINE =

@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.member.GossipLoop;
-import warren.agent.store.NodeFiles;
 import warren.cluster.node.Instance;
-import warren.net.PrivateKey;
-import warren.net.PublicKey;
-import warren.wireguard.X25519;
 
 /// Detects that this machine's clock is behind an earlier time: that of the agent's last start, or
 /// of a start whose record other nodes hold, as after a restored backup.
@@ -29,26 +22,14 @@ final class ClockWatch {
     /// succeed, since they are two minutes apart.
     private static final long TOLERATED_SECONDS = 60;
 
-    /// How long the old key stays in use, so that gossip can announce the new one.
-    private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// The device that uses the new key.
-    interface Device {
-        void use(PrivateKey key) throws IOException;
-    }
-
     private final Host host;
-    private final NodeFiles files;
-    private final GossipLoop gossip;
-    private final Device device;
+    private final Runnable rotateKey;
     private final AtomicBoolean renewed = new AtomicBoolean();
     private volatile long latestSeconds;
 
-    ClockWatch(Host host, NodeFiles files, GossipLoop gossip, Device device) {
+    ClockWatch(Host host, Runnable rotateKey) {
         this.host = host;
-        this.files = files;
-        this.gossip = gossip;
-        this.device = device;
+        this.rotateKey = rotateKey;
     }
 
     /// Reports an earlier start of this node, at the time that this machine's clock showed then.
@@ -60,7 +41,7 @@ final class ClockWatch {
                     "clock is behind an earlier start of this node, generating a new key"
                             + " start={0}",
                     Instant.ofEpochSecond(epochSeconds));
-            host.start("new-key", this::renewKey);
+            rotateKey.run();
         }
     }
 
@@ -86,23 +67,6 @@ final class ClockWatch {
         return time.toHours() < 48
                 ? "%d:%02d h".formatted(time.toHours(), time.toMinutesPart())
                 : time.toDays() + " days";
-    }
-
-    private void renewKey() {
-        PrivateKey key = NodeMaker.drawTunnelKey(host.random());
-        PublicKey announced = new X25519().publicKey(key);
-        try {
-            files.saveTunnelKey(key);
-            gossip.publish(content -> content.withWireguardKey(announced));
-            host.sleep(SPREAD_NANOS);
-            device.use(key);
-            LOG.log(Level.INFO, "tunnel has a new key key={0}", announced.toBase64());
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot replace the WireGuard key reason={0}", e.getMessage());
-            renewed.set(false); // the next report tries again
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /// Reports a record of this node that this agent did not sign.

@@ -20,6 +20,7 @@ import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
 import warren.control.Explanation;
+import warren.control.KeyStatus;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
@@ -51,6 +52,24 @@ public final class NodeAnswers implements NodeApi {
         requireMember();
         parts.gossip.rotate();
         return parts.report.secret();
+    }
+
+    @Override
+    public KeyStatus key() {
+        return parts.keyRotation.status();
+    }
+
+    @Override
+    public KeyStatus rotateKey() throws IOException {
+        requireMember();
+        KeyStatus requested =
+                parts.reconciler.ask(
+                        () -> {
+                            parts.keyRotation.request();
+                            return key();
+                        });
+        parts.reconciler.wake();
+        return requested;
     }
 
     /// Whoever is out would draw a secret for itself alone.

@@ -62,7 +62,7 @@ final class NodeHealth {
         problems.addAll(parts.rejoiner.problems(apart));
         problems.addAll(parts.desk.problems());
         problems.addAll(parts.pendingDialer.problems());
-        return parts.report.status(problems, count);
+        return parts.report.status(problems, count, parts.keyRotation.status());
     }
 
     /// Why peers do not answer: what this machine itself does to their packets comes first.

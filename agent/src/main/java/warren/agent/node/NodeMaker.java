@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.keys.KeyRotation;
 import warren.agent.member.JoinDialer;
 import warren.agent.path.Paths;
 import warren.agent.store.NodeFiles;
@@ -335,16 +335,6 @@ final class NodeMaker {
         return content;
     }
 
-    static PrivateKey drawTunnelKey(RandomGenerator random) {
-        byte[] bytes = new byte[32];
-        random.nextBytes(bytes);
-        try {
-            return new PrivateKey(bytes);
-        } finally {
-            Arrays.fill(bytes, (byte) 0);
-        }
-    }
-
     private static String name(@Nullable String wanted) throws IOException {
         return wanted != null ? wanted : hostName();
     }
@@ -392,7 +382,7 @@ final class NodeMaker {
 
         Keys(Identity identity, RandomGenerator random) {
             this.identity = identity;
-            tunnelKey = drawTunnelKey(random);
+            tunnelKey = KeyRotation.generate(random);
             publicKey = new X25519().publicKey(tunnelKey);
         }
 

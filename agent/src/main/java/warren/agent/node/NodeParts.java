@@ -12,6 +12,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.invitation.Invitations;
 import warren.agent.kernel.Kernel;
+import warren.agent.keys.KeyRotation;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.JoinDesk;
 import warren.agent.member.JoinDialer;
@@ -22,6 +23,7 @@ import warren.agent.member.SecretRotator;
 import warren.agent.names.Names;
 import warren.agent.network.NamedNetworks;
 import warren.agent.path.Paths;
+import warren.agent.probe.KeyNotices;
 import warren.agent.probe.Prober;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.Reconciler;
@@ -38,7 +40,6 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
-import warren.net.PrivateKey;
 
 /// The parts of a running node, and what one of them sets off in another. [JoinedNode] starts and
 /// stops them.
@@ -61,6 +62,7 @@ final class NodeParts {
     final DockerEngine docker;
     final NamedNetworks networks;
     final CniEngine cni;
+    final KeyRotation keyRotation;
     final ClockWatch clock;
     final Rejoiner rejoiner;
     final PendingPeerDialer pendingDialer;
@@ -92,12 +94,15 @@ final class NodeParts {
                         node.cluster().network(),
                         node.identity().id(),
                         host.random());
+        KeyNotices notices =
+                new KeyNotices(node.identity(), host.random(), this::learn, this::wake);
         this.prober =
                 new Prober(
                         host,
                         node.cluster().id(),
                         config.runDirectory().resolve("relay"),
                         config.relayMbit(),
+                        notices,
                         this::wake);
         this.paths = new Paths(NodeAddress.inside(node.cluster()), prober, this::wake);
         this.trusted =
@@ -111,6 +116,7 @@ final class NodeParts {
                         host.tunnel(),
                         kernel,
                         node.cluster().id(),
+                        node.identity().id(),
                         node.tunnelKey(),
                         config.tunnelPort(),
                         new TunnelKeys(node.identity(), node.secrets().getFirst()),
@@ -118,6 +124,13 @@ final class NodeParts {
                         paths,
                         prober::observe);
         this.gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
+        this.keyRotation =
+                new KeyRotation(
+                        host,
+                        files,
+                        gossip,
+                        notices::hasConfirmed,
+                        config.services().keyRotation().orElse(null));
         this.filter = host.openFilter(config.runDirectory());
         this.names = new Names(host, node.cluster(), gossip, config.services().dnsIpv6());
         this.reconciler =
@@ -132,6 +145,7 @@ final class NodeParts {
                                 trusted,
                                 paths,
                                 prober,
+                                keyRotation,
                                 names),
                         tunnel,
                         gossip);
@@ -149,7 +163,7 @@ final class NodeParts {
                 new NamedNetworks(
                         host, node.cluster().network(), gossip, docker, reconciler::attached);
         this.cni = new CniEngine(files, node.cluster(), attachments);
-        this.clock = new ClockWatch(host, files, gossip, this::useTunnelKey);
+        this.clock = new ClockWatch(host, keyRotation::clockWentBack);
         Rejoiner back = new Rejoiner(host, node, gossip, this::welcome);
         this.rejoiner = back;
         this.pendingDialer = new PendingPeerDialer(host, gossip, back);
@@ -180,9 +194,8 @@ final class NodeParts {
         reconciler.wake();
     }
 
-    private void useTunnelKey(PrivateKey key) throws IOException {
-        reconciler.change(() -> tunnel.useKey(key));
-        reconciler.passNow();
+    private void learn(NodeRecord record) {
+        gossip.learn(record);
     }
 
     /// Adds what the join exchange returned, before the first pass of the reconciler.

@@ -102,7 +102,11 @@ final class ProbedPeer {
         return key;
     }
 
-    /// Where it is; only for a busy peer.
+    boolean hasEndpoint() {
+        return endpoint != null;
+    }
+
+    /// Where it is. A busy peer always has an endpoint.
     Endpoint endpoint() {
         return Objects.requireNonNull(endpoint);
     }

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.host.Host;
@@ -26,7 +25,11 @@ import warren.agent.path.PathNews;
 import warren.agent.path.PathSource;
 import warren.agent.path.Reach;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.node.WireguardKeys;
+import warren.cluster.probe.KeyNotice;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
 import warren.net.DeviceState;
@@ -84,6 +87,7 @@ public final class Prober implements PathSource {
     private final PathFinder finder;
     private long findNanos;
     private final RelayDesk desk;
+    private final KeyNotices notices;
     private final boolean forwards;
     private volatile boolean busy;
     private volatile @Nullable String relayProblem;
@@ -96,7 +100,14 @@ public final class Prober implements PathSource {
     /// @param relay the directory of the relay's process
     /// @param relayMbit the most to forward for others, in 10⁶ bits a second; 0 to refuse
     /// @param onNews called on the loop when a path or its measured MTU has changed
-    public Prober(Host host, ClusterId cluster, Path relay, int relayMbit, Runnable onNews) {
+    public Prober(
+            Host host,
+            ClusterId cluster,
+            Path relay,
+            int relayMbit,
+            KeyNotices notices,
+            Runnable onNews) {
+        this.notices = notices;
         this.host = host;
         this.finder = new PathFinder(cluster, this::ask, host.nanoTime());
         this.desk = new RelayDesk(host, relay, relayMbit);
@@ -107,27 +118,45 @@ public final class Prober implements PathSource {
     }
 
     public void start() throws IOException {
-        socket = host.openProbes((from, datagram) -> queue(from, datagram, this::receive));
+        socket =
+                host.openProbes(
+                        (from, datagram) ->
+                                queue(from, datagram, this::receive, this::receiveNotice));
         if (forwards) {
             desk.resume();
-            relaySocket = host.openProbes((from, data) -> queue(from, data, this::register));
+            relaySocket =
+                    host.openProbes(
+                            (from, data) -> queue(from, data, this::register, this::forwardNotice));
         } else {
             desk.end();
         }
         loop.start();
     }
 
+    private interface NoticeHandler {
+        void accept(Endpoint from, KeyNotice.Header header, byte[] datagram);
+    }
+
     /// Hands a probe to the loop. Keeps only what says something: thousands of 64 KiB may wait.
-    private void queue(Endpoint from, byte[] datagram, BiConsumer<Endpoint, byte[]> handler) {
+    private void queue(
+            Endpoint from,
+            byte[] datagram,
+            BiConsumer<Endpoint, byte[]> handler,
+            NoticeHandler noticeHandler) {
         byte[] head = Probe.head(datagram);
         if (head != null) {
             loop.offer(() -> handler.accept(from, head));
+        }
+        KeyNotice.Header header = KeyNotice.Header.of(datagram);
+        if (header != null) {
+            loop.offer(() -> noticeHandler.accept(from, header, datagram));
         }
     }
 
     public void stop() throws InterruptedException {
         loop.stop(PATIENCE);
         retain(Set.of());
+        notices.clear();
         for (ProbeSocket each : new @Nullable ProbeSocket[] {socket, relaySocket}) {
             if (each != null) {
                 each.close();
@@ -249,13 +278,56 @@ public final class Prober implements PathSource {
                         peer.observe(
                                 at, state.txBytes(), uncounted.contains(id), from, host.nanoTime());
                         publish(id, peer.mtu());
+                        notices.locate(id, at, host.nanoTime());
                     }
                     finder.observe(id, state, host.nanoTime());
                 });
         ownKey = own;
-        desk.retain(states.values().stream().map(PeerState::publicKey).collect(Collectors.toSet()));
+        updateRelay();
         key.destroy();
         find();
+    }
+
+    /// Takes the records whose keys the tunnel now uses.
+    public void keysApplied(NodeRecord own, List<Member> members) {
+        loop.offer(
+                () -> {
+                    notices.update(own, members, this::sendNotice, host.nanoTime());
+                    peers.values().stream()
+                            .filter(ProbedPeer::hasEndpoint)
+                            .forEach(
+                                    peer ->
+                                            notices.locate(
+                                                    peer.id(), peer.endpoint(), host.nanoTime()));
+                    updateRelay();
+                    loop.dueBy(host.nanoTime());
+                });
+    }
+
+    private void updateRelay() {
+        Map<NodeId, WireguardKeys> keys = new HashMap<>();
+        peers.forEach(
+                (id, peer) ->
+                        keys.put(id, new WireguardKeys(peer.publicKey(), notices.nextKey(id))));
+        desk.update(keys);
+    }
+
+    private void sendNotice(Endpoint to, byte[] datagram) {
+        Objects.requireNonNull(socket).send(to, datagram);
+    }
+
+    private void receiveNotice(Endpoint from, KeyNotice.Header header, byte[] datagram) {
+        notices.receive(header, datagram, from, this::sendNotice, host.nanoTime());
+    }
+
+    /// Forwards a notice between two members that this node relays for.
+    private void forwardNotice(Endpoint from, KeyNotice.Header header, byte[] datagram) {
+        NodeId sender = notices.withAlias(header.sender());
+        NodeId recipient = notices.withAlias(header.recipient());
+        Endpoint to = recipient == null ? null : desk.endpoint(recipient);
+        if (to != null && sender != null && desk.isListed(sender, from)) {
+            Objects.requireNonNull(relaySocket).send(to, datagram);
+        }
     }
 
     /// Derives the probe key for a new peer, and again when either WireGuard key has changed.
@@ -274,7 +346,7 @@ public final class Prober implements PathSource {
             peers.put(id, peer);
         } else {
             byTag.remove(peer.key().peerTag(), peer);
-            desk.rekey(peer.publicKey(), remote);
+
             peer.rekey(remote, shared);
         }
         byTag.put(shared.peerTag(), peer);
@@ -341,14 +413,14 @@ public final class Prober implements PathSource {
             return;
         }
         if (probe.seen() != null) {
-            Probe question = desk.proven(peer.publicKey(), from, probe.counter());
+            Probe question = desk.proven(peer.id(), from, probe.counter());
             if (question != null) {
                 admit(peer, from, question);
             }
         } else if (peer.isNew(probe)) {
-            if (desk.isListed(peer.publicKey(), from)) {
+            if (desk.isListed(peer.id(), from)) {
                 admit(peer, from, probe);
-            } else if (desk.claim(peer.publicKey(), from, probe, counter)) {
+            } else if (desk.claim(peer.id(), from, probe, counter)) {
                 sendFromRelay(from, new Probe(Probe.LENGTH, counter++, null), peer);
             }
         }
@@ -356,7 +428,7 @@ public final class Prober implements PathSource {
 
     /// Answers a member's question once it is forwarded for.
     private void admit(ProbedPeer peer, Endpoint from, Probe question) {
-        if (desk.admit(peer.publicKey(), from)) {
+        if (desk.admit(peer.id(), from)) {
             sendFromRelay(from, new Probe(question.size(), question.counter(), from), peer);
         } else {
             loop.dueBy(host.nanoTime()); // its process has to start
@@ -398,7 +470,12 @@ public final class Prober implements PathSource {
         }
         long checkNanos = desk.check(nowNanos);
         relayProblem = desk.problem();
-        return earliest(findNanos, measure(nowNanos), checkNanos, tryVxlan(nowNanos));
+        return earliest(
+                findNanos,
+                measure(nowNanos),
+                checkNanos,
+                tryVxlan(nowNanos),
+                notices.send(this::sendNotice, nowNanos));
     }
 
     private long tryVxlan(long nowNanos) {

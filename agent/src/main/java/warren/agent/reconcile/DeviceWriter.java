@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import warren.agent.config.AgentConfig;
 import warren.agent.path.EndpointTrials;
 import warren.agent.tunnel.KeyOwners;
@@ -23,6 +24,7 @@ import warren.net.DeviceState;
 import warren.net.PeerConfig;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
+import warren.net.PublicKey;
 import warren.tunnel.uapi.UapiException;
 
 /// Applies the difference between the desired and the actual configuration to the device. Confined
@@ -43,12 +45,14 @@ final class DeviceWriter {
     }
 
     /// @param byNode the peers of `state`
+    /// @param recreate peers to remove and add again
     /// @return whether any peer was changed
     boolean write(
             PrivateKey privateKey,
             List<PeerWish> wishes,
             DeviceState state,
             Map<NodeId, PeerState> byNode,
+            Set<PublicKey> recreate,
             Instant now)
             throws IOException {
         // Also where it is as it should be: only then does a device that found its port taken
@@ -57,7 +61,7 @@ final class DeviceWriter {
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);
         }
-        List<PeerConfig> peers = peerChanges(wishes, state.peers(), byNode, now);
+        List<PeerConfig> peers = peerChanges(wishes, state.peers(), byNode, recreate, now);
         apply(change.withPeers(peers));
         if (!peers.isEmpty()) {
             LOG.log(
@@ -73,11 +77,12 @@ final class DeviceWriter {
             List<PeerWish> wishes,
             List<PeerState> actual,
             Map<NodeId, PeerState> byNode,
+            Set<PublicKey> recreate,
             Instant now) {
         List<PeerConfig> changes = new ArrayList<>();
         List<PeerState> kept = new ArrayList<>();
         for (PeerState peer : actual) {
-            if (owners.isAnothers(peer)) {
+            if (owners.isAnothers(peer) || recreate.contains(peer.publicKey())) {
                 changes.add(PeerConfig.removal(peer.publicKey()));
             } else {
                 kept.add(peer);

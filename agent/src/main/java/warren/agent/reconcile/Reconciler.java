@@ -23,6 +23,7 @@ import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.keys.KeyRotation;
 import warren.agent.loop.Loop;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Ownership;
@@ -69,6 +70,7 @@ public final class Reconciler {
             TrustedSubnets trusted,
             Paths paths,
             Prober prober,
+            KeyRotation keyRotation,
             Names names) {}
 
     // Set at construction.
@@ -235,21 +237,27 @@ public final class Reconciler {
     }
 
     private long duty(long nowNanos) throws IOException {
-        if (schedule.isPassDue(nowNanos) || !filter.isGuarded() || tunnel.isReplacing()) {
+        if (schedule.isPassDue(nowNanos)
+                || !filter.isGuarded()
+                || tunnel.isReplacing()
+                || parts.keyRotation().needsPass(nowNanos)) {
             pass(nowNanos);
             schedule.checkEnded(parts.prober().isBusy(), 0, host.nanoTime());
         } else if (schedule.isCheckDue(nowNanos)) {
             if (!filter.isOpen() || paths.hasNews()) {
                 pass(nowNanos);
             } else if (tunnel.isTrying(host.instant())) {
-                tunnel.again(host.instant());
+                tunnel.again(host.instant(), nowNanos);
             } else {
                 tunnel.look(host.instant());
             }
             schedule.checkEnded(
                     parts.prober().isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }
-        return schedule.dueNanos(nowNanos);
+        if (tunnel.handshakeDueNanos(nowNanos + 1) - nowNanos <= 0) {
+            tunnel.again(host.instant(), host.nanoTime());
+        }
+        return tunnel.handshakeDueNanos(schedule.dueNanos(nowNanos));
     }
 
     /// One pass; whether everything is as it should be now.
@@ -293,7 +301,9 @@ public final class Reconciler {
         selector.select(gossip.view().own(), facts, underlay, nowNanos);
         Ways ways = selector.ways();
         tunnel.useSecrets(gossip.standing().secrets());
-        tunnel.apply(tunnel.wishes(facts, ways.all(), nowNanos), host.instant());
+        parts.keyRotation().advance(tunnel.contacts(), tunnel::useKey);
+        tunnel.apply(tunnel.wishes(facts, ways.all(), nowNanos), host.instant(), host.nanoTime());
+        parts.prober().keysApplied(gossip.view().own(), facts.expected());
         containers.sweep(snapshot.links().stream().map(Link::name).toList(), ways.mtu());
         network.apply(facts, ways, link.index(), found);
     }

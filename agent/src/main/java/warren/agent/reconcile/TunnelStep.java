@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
@@ -37,6 +38,7 @@ public final class TunnelStep {
     private PrivateKey privateKey;
     private PublicKey ownKey;
     private final DeviceWriter writer;
+    private final KeySwitch keySwitch;
     private final TunnelKeys keys;
     private final Paths paths;
     private final ObservedPeers observed;
@@ -53,6 +55,7 @@ public final class TunnelStep {
             Tunnel tunnel,
             Kernel kernel,
             ClusterId cluster,
+            NodeId self,
             PrivateKey privateKey,
             int listenPort,
             TunnelKeys keys,
@@ -64,6 +67,7 @@ public final class TunnelStep {
         this.privateKey = privateKey;
         this.ownKey = new X25519().publicKey(privateKey);
         this.writer = new DeviceWriter(tunnel, listenPort, owners, paths.trials());
+        this.keySwitch = new KeySwitch(tunnel, self);
         this.keys = keys;
         this.owners = owners;
         this.paths = paths;
@@ -71,7 +75,7 @@ public final class TunnelStep {
         this.desired = new DesiredPeers(keys, owners, paths);
     }
 
-    /// Gives the device another key from the next pass on; the old one is wiped.
+    /// Gives the device another key with the next [#apply]; the old one is wiped.
     public void useKey(PrivateKey key) {
         PrivateKey old = privateKey;
         privateKey = key;
@@ -156,19 +160,33 @@ public final class TunnelStep {
     }
 
     /// Applies what the last pass wished once more.
-    void again(Instant now) throws IOException {
-        apply(applied, now);
+    void again(Instant now, long nowNanos) throws IOException {
+        apply(applied, now, nowNanos);
+    }
+
+    /// When [#again] has to check a handshake, or `latestNanos` if that is earlier.
+    long handshakeDueNanos(long latestNanos) {
+        return keySwitch.dueNanos(latestNanos);
     }
 
     /// Applies the differences between what the device has and what it should have.
-    void apply(List<PeerWish> wishes, Instant now) throws IOException {
+    void apply(List<PeerWish> wishes, Instant now, long nowNanos) throws IOException {
         applied = List.copyOf(wishes);
         DeviceState state = tunnel.state();
         try {
             owners.observe(state.peers());
             Map<NodeId, PeerState> peers = observed.observe(state, now);
             desired.observe(peers, now);
-            if (writer.write(privateKey, wishes, state, peers, now)) {
+            KeySwitch.Result switched =
+                    keySwitch.apply(privateKey, wishes, state, peers, now, nowNanos);
+            boolean newKeys = switched.changed() || !Objects.equals(privateKey, state.privateKey());
+            if (switched.changed()) {
+                state.destroy();
+                state = tunnel.state();
+                peers = observed.byNode(state);
+            }
+            if (writer.write(privateKey, wishes, state, peers, switched.recreate(), now)
+                    || newKeys) {
                 look(now); // new peers are asked at once
             }
         } finally {

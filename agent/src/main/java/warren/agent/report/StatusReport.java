@@ -32,6 +32,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.ContainerStatus;
+import warren.control.KeyStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
@@ -80,7 +81,7 @@ public final class StatusReport {
                 address(own));
     }
 
-    public Status status(List<String> problems, PeerCount peers) {
+    public Status status(List<String> problems, PeerCount peers, KeyStatus key) {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());
         NodeRecord own = gossip.view().own();
         NodeContent content = own.content();
@@ -103,7 +104,8 @@ public final class StatusReport {
                 secret(),
                 peers,
                 unencrypted(),
-                VersionReport.count(ownership.others()));
+                VersionReport.count(ownership.others()),
+                key);
     }
 
     /// Input that this node cannot read, and content that its own record has no room for.

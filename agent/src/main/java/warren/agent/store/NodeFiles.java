@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,8 @@ import warren.net.PublicKey;
 /// | file              | content                                     | written by              |
 /// |-------------------|---------------------------------------------|-------------------------|
 /// | `identity`        | the Ed25519 seed                            | init, join              |
-/// | `wireguard.key`   | the tunnel's key, as `wg genkey` prints it  | init, join, clock watch |
+/// | `wireguard.key`   | the tunnel's key, as `wg genkey` prints it  | init, join, rotation    |
+/// | `key-age`         | when that key was created                   | reconcile loop          |
 /// | `secrets`         | the cluster secrets and the evictions       | init, join, gossip loop |
 /// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
 /// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
@@ -72,6 +75,7 @@ public final class NodeFiles {
 
     public static final String IDENTITY = "identity";
     public static final String TUNNEL_KEY = "wireguard.key";
+    public static final String KEY_AGE = "key-age";
     public static final String SECRETS = "secrets";
     public static final String SECRET_AGE = "secret-age";
     public static final String SETTINGS = "node.json";
@@ -87,6 +91,9 @@ public final class NodeFiles {
     private static final String CNI = "cni";
     private static final String PENDING_PEERS = "pending-peers";
     private static final String FLAT_OVERLAY = "flat-overlay";
+
+    /// 32 bytes in base64, and a newline.
+    private static final int KEY_LINE_LENGTH = 45;
 
     private final StateDirectory directory;
 
@@ -201,8 +208,15 @@ public final class NodeFiles {
     }
 
     public void saveTunnelKey(PrivateKey tunnelKey) throws IOException {
-        directory.write(
-                TUNNEL_KEY, (tunnelKey.toBase64() + "\n").getBytes(StandardCharsets.US_ASCII));
+        byte[] raw = tunnelKey.toBytes();
+        byte[] line = new byte[KEY_LINE_LENGTH];
+        line[Base64.getEncoder().encode(raw, line)] = '\n';
+        try {
+            directory.writeAndWipe(TUNNEL_KEY, line);
+        } finally {
+            Arrays.fill(raw, (byte) 0);
+            Arrays.fill(line, (byte) 0);
+        }
     }
 
     /// Loads the cluster secrets and evictions, which change while the node runs.
@@ -270,6 +284,7 @@ public final class NodeFiles {
                         RECORDS,
                         IDENTITY,
                         TUNNEL_KEY,
+                        KEY_AGE,
                         SECRETS,
                         SECRET_AGE,
                         SETTINGS,

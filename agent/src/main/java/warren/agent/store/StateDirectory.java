@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -107,6 +108,23 @@ public final class StateDirectory {
                     e);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Like [#write], and then overwrites the previous content with zeros, unless a link such as a
+    /// backup's still refers to it.
+    public void writeAndWipe(String name, byte[] content) throws IOException {
+        Path file = path(name);
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                || !Files.isWritable(file)
+                || !Files.getAttribute(file, "unix:nlink").equals(1)) {
+            write(name, content);
+            return;
+        }
+        try (FileChannel previous = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            write(name, content);
+            previous.write(ByteBuffer.allocate((int) Math.min(previous.size(), FILE_LIMIT)));
+            previous.force(true);
         }
     }
 

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 
 /// A tunnel that takes the place of one of another kind, as when the kernel or the setting changed
 /// since the agent last ran. Key, port and peers move along, with the endpoints that they were last
@@ -108,6 +109,11 @@ public final class MovingTunnel implements Tunnel {
     @Override
     public void apply(DeviceConfig change) throws IOException {
         chosen.apply(change);
+    }
+
+    @Override
+    public boolean rotate(KeyChange change) {
+        return chosen.rotate(change);
     }
 
     @Override

@@ -52,17 +52,19 @@ public final class PeerPlan {
         trials.begin(wished.stream().map(PeerWish::id).collect(Collectors.toSet()));
 
         List<PeerConfig> changes = new ArrayList<>();
-        for (PeerState peer : actual) {
-            if (!wanted.contains(peer.publicKey())) {
-                changes.add(PeerConfig.removal(peer.publicKey()));
-            }
-        }
+
         for (PeerWish wish : wished) {
             PeerState state = present.get(wish.publicKey());
             if (state == null) {
                 changes.add(plan.addition(wish, byNode.get(wish.id())));
             } else {
                 changes.addAll(plan.change(wish, state));
+            }
+        }
+        // Last, so that the allowed IPs of a peer with a new key are never unrouted.
+        for (PeerState peer : actual) {
+            if (!wanted.contains(peer.publicKey())) {
+                changes.add(PeerConfig.removal(peer.publicKey()));
             }
         }
         return changes;

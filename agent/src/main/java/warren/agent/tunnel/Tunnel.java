@@ -5,6 +5,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 
 /// A WireGuard device that outlives the agent. Confined to the reconcile loop.
 ///
@@ -59,6 +60,13 @@ public interface Tunnel {
 
     /// Applies a change; see [DeviceConfig] for what absent means.
     void apply(DeviceConfig change) throws IOException;
+
+    /// Changes keys and keeps the sessions.
+    ///
+    /// @return false if the device cannot do that; [#apply] has to replace the keys then
+    default boolean rotate(KeyChange change) {
+        return false;
+    }
 
     void remove() throws IOException;
 }

@@ -2,6 +2,8 @@
 package warren.agent.tunnel;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -14,12 +16,14 @@ import warren.agent.process.BuildStamp;
 import warren.agent.process.ProcessStarter;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
+import warren.net.KeyChange;
 import warren.tunnel.Standby;
 import warren.tunnel.uapi.UapiClient;
 
 /// The device of `warren wireguard IFACE`, a process of its own that is started when nobody answers
 /// at its socket, and driven through that socket. A process of another build is replaced.
 public final class UserspaceTunnel implements Tunnel {
+    private static final Logger LOG = System.getLogger(UserspaceTunnel.class.getName());
 
     /// How long one call waits for a process that starts. It goes on starting afterwards: a machine
     /// may be slow, and a second process would only make it slower.
@@ -146,6 +150,20 @@ public final class UserspaceTunnel implements Tunnel {
     @Override
     public void apply(DeviceConfig change) throws IOException {
         new UapiClient(socket()).set(change);
+    }
+
+    @Override
+    public boolean rotate(KeyChange change) {
+        try {
+            new UapiClient(socket()).rotate(change);
+            return true;
+        } catch (IOException e) { // a process of an earlier release closes the connection
+            LOG.log(
+                    Level.WARNING,
+                    "tunnel cannot keep its sessions across a key change reason={0}",
+                    e.getMessage());
+            return false;
+        }
     }
 
     /// The device ends when its socket is removed, and takes its interface along.

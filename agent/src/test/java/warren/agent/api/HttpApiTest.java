@@ -32,6 +32,7 @@ import warren.control.DockerNetwork;
 import warren.control.Explanation;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
+import warren.control.KeyStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.NodeRef;
@@ -206,6 +207,16 @@ class HttpApiTest {
                 throw failure;
             }
             return new Token("token");
+        }
+
+        @Override
+        public KeyStatus key() {
+            return new KeyStatus("k", 5, null, false, null);
+        }
+
+        @Override
+        public KeyStatus rotateKey() {
+            return new KeyStatus("k", 5, 7L, true, "w");
         }
 
         @Override

@@ -43,6 +43,7 @@ public final class MemoryNetwork {
     private final Map<NodeRecord, Boolean> verified = new HashMap<>();
     private BiPredicate<MemoryHost, MemoryHost> connected = (_, _) -> true;
     private int mtu = 1500;
+    private boolean tcpBlocked;
 
     public MemoryNetwork(long seed) {
         this.random = new Random(seed);
@@ -70,6 +71,11 @@ public final class MemoryNetwork {
     /// What gets through between the machines, of which their links know nothing.
     public void narrow(int to) {
         mtu = to;
+    }
+
+    /// Blocks TCP on the underlay, so that the join exchange cannot repair anything.
+    public void blockTcp() {
+        tcpBlocked = true;
     }
 
     VirtualTime time() {
@@ -100,12 +106,13 @@ public final class MemoryNetwork {
     void carry(MemoryHost from, IpAddress to, int bytes, Consumer<MemoryHost> arrival) {
         MemoryHost target = tunnelled(from, to);
         if (target != null) {
+            PublicKey sender = key(from);
             from.tunnel().count(key(target), 0, bytes + HEADERS);
             time.at(
                     time.now() + DELAY_NANOS,
                     () -> {
-                        if (target.tunnel().lastHandshake(key(from)) != null) {
-                            target.tunnel().count(key(from), bytes + HEADERS, 0);
+                        if (target.tunnel().lastHandshake(sender) != null) {
+                            target.tunnel().count(sender, bytes + HEADERS, 0);
                             arrival.accept(target);
                         }
                     });
@@ -205,7 +212,10 @@ public final class MemoryNetwork {
     /// Connects on the underlay, or through the tunnel if `to` is a node address.
     JoinConnection dial(MemoryHost from, IpAddress to) throws IOException {
         MemoryHost target = hosts.get(to);
-        if (target != null && connected.test(from, target) && connected.test(target, from)) {
+        if (target != null
+                && connected.test(from, target)
+                && connected.test(target, from)
+                && !tcpBlocked) {
             return target.accept(from.address());
         }
         MemoryHost inside = target == null ? tunnelled(from, to) : null;

@@ -41,6 +41,7 @@ import warren.cluster.node.NodeAddress;
 import warren.control.AttachRequest;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
+import warren.control.KeyStatus;
 import warren.control.NodeStatus;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -289,6 +290,26 @@ final class Agents implements AutoCloseable {
                     AgentConfig.load(
                             Files.writeString(directory.resolve(name + ".conf"), settings));
             restart();
+        }
+
+        Path file(String file) {
+            return directory.resolve(name).resolve(file);
+        }
+
+        /// Stops the agent, and undoes what it saved while stopping.
+        void kill() throws IOException {
+            byte[] records = Files.readAllBytes(file(NodeFiles.RECORDS));
+            daemon.close();
+            Files.write(file(NodeFiles.RECORDS), records);
+        }
+
+        void powerOff() throws IOException {
+            kill();
+            host.tunnel().remove();
+        }
+
+        KeyStatus key() {
+            return daemon.status().key();
         }
 
         void restart() throws IOException {

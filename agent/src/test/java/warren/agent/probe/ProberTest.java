@@ -21,6 +21,7 @@ import warren.agent.host.MemoryNetwork;
 import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.store.TestNodes;
+import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
@@ -68,7 +69,15 @@ class ProberTest {
         PeerConfig known =
                 PeerConfig.of(publicKey(PEER)).withEndpoint(Endpoint.of(peer.address(), PORT));
         node.tunnel().apply(device.withPrivateKey(OWN).withPeers(List.of(known)));
-        Prober prober = new Prober(node, TestNodes.CLUSTER, directory, 500, () -> {});
+        Prober prober =
+                new Prober(
+                        node,
+                        TestNodes.CLUSTER,
+                        directory,
+                        500,
+                        new KeyNotices(
+                                Identity.generate(node.random()), node.random(), _ -> {}, () -> {}),
+                        () -> {});
         prober.start();
         prober.know(
                 new NodeId(0, 1),

@@ -11,21 +11,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PublicKey;
+import warren.tunnel.relay.RotatedKeys;
 
 /// For whom a node forwards. Its relay's process is always there.
 class RelayDeskTest {
-    private static final PublicKey A = key(1);
-    private static final PublicKey B = key(2);
+    private static final NodeId A = new NodeId(0, 1);
+    private static final NodeId B = new NodeId(0, 2);
     private static final Endpoint HERE = endpoint(1);
     private static final Endpoint THERE = endpoint(2);
 
@@ -47,9 +52,33 @@ class RelayDeskTest {
     @BeforeEach
     void open() {
         desk = new RelayDesk(host, directory, 500);
+        desk.update(peers(A, B));
     }
 
-    private boolean admit(PublicKey member, Endpoint from) {
+    private static Map<NodeId, WireguardKeys> peers(NodeId... ids) {
+        return Stream.of(ids)
+                .collect(
+                        Collectors.toMap(
+                                id -> id, id -> new WireguardKeys(key((int) id.low()), null)));
+    }
+
+    @Test
+    void memberKeepsItsFirstLineThroughRotationsAndAnAgentRestart() throws IOException {
+        admit(A, HERE);
+        Map<NodeId, WireguardKeys> rotated = Map.of(A, new WireguardKeys(key(7), key(8)));
+        desk.update(rotated);
+        List<String> expected =
+                List.of(line(A, HERE), new RotatedKeys(key(1), List.of(key(7), key(8))).line());
+        assertEquals(expected, listed());
+
+        desk = new RelayDesk(host, directory, 500);
+        desk.resume();
+        desk.update(rotated);
+        assertTrue(admit(A, HERE));
+        assertEquals(expected, listed());
+    }
+
+    private boolean admit(NodeId member, Endpoint from) {
         desk.admit(member, from);
         desk.check(host.nanoTime());
         return desk.admit(member, from);
@@ -61,8 +90,8 @@ class RelayDeskTest {
         return lines.stream().filter(line -> !line.startsWith("limit ")).toList();
     }
 
-    private static String line(PublicKey member, Endpoint at) {
-        return member.toBase64() + " " + at;
+    private static String line(NodeId member, Endpoint at) {
+        return key((int) member.low()).toBase64() + " " + at;
     }
 
     @Test
@@ -96,10 +125,10 @@ class RelayDeskTest {
     void whoIsNoPeerAnyMoreOrDoesNotAskIsTakenOff() throws IOException {
         admit(A, HERE);
         admit(B, THERE);
-        desk.retain(Set.of(A));
+        desk.update(peers(A));
         assertEquals(List.of(line(A, HERE)), listed());
         network.pass(Duration.ofMinutes(3));
-        desk.retain(Set.of(A));
+        desk.update(peers(A));
         assertEquals(List.of(), listed());
     }
 
@@ -108,7 +137,7 @@ class RelayDeskTest {
         admit(A, HERE);
         RelayDesk next = new RelayDesk(host, directory, 300);
         next.resume();
-        next.retain(Set.of(A));
+        next.update(peers(A));
         assertEquals(List.of(line(A, HERE)), listed());
         assertEquals("limit 300", Files.readAllLines(directory.resolve("members")).getFirst());
         next.end();

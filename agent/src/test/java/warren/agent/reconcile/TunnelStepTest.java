@@ -38,6 +38,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.secret.ClusterSecret;
@@ -79,6 +80,7 @@ class TunnelStepTest {
                         device,
                         kernel,
                         CLUSTER,
+                        new NodeId(0, 1),
                         new PrivateKey(key(1)),
                         51820,
                         new TunnelKeys(identity, secret),
@@ -226,7 +228,7 @@ class TunnelStepTest {
 
     /// The allowed IPs of the one peer there is after a pass.
     private List<IpPrefix> pass(long nowNanos, Member... members) throws IOException {
-        step.apply(wishes(nowNanos, members), Instant.now());
+        step.apply(wishes(nowNanos, members), Instant.now(), nowNanos);
         assertEquals(1, tunnel.state().peers().size());
         return tunnel.state().peers().getFirst().allowedIps();
     }
