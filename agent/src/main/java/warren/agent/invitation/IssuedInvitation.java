@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.InvitationId;
-import warren.cluster.join.Redemption;
+import warren.cluster.join.Redemption.Denied;
 import warren.cluster.node.NodeId;
 import warren.control.InvitationStatus;
 
@@ -23,16 +23,14 @@ record IssuedInvitation(
         int uses,
         long evictions,
         List<NodeId> usedBy,
-        Redemption.@Nullable Denied closed) {
+        @Nullable Denied closed) {
     IssuedInvitation {
         usedBy = List.copyOf(usedBy);
     }
 
     /// Why a further node cannot use it; null if one can.
-    Redemption.@Nullable Denied denial() {
-        return closed != Redemption.Denied.REVOKED && usedBy.size() >= uses
-                ? Redemption.Denied.USED
-                : closed;
+    @Nullable Denied denial() {
+        return closed != Denied.REVOKED && usedBy.size() >= uses ? Denied.USED : closed;
     }
 
     IssuedInvitation withUse(NodeId node) {
@@ -41,12 +39,12 @@ record IssuedInvitation(
         return new IssuedInvitation(id, created, expires, uses, evictions, nodes, closed);
     }
 
-    IssuedInvitation close(Redemption.Denied reason) {
+    IssuedInvitation close(Denied reason) {
         return new IssuedInvitation(id, created, expires, uses, evictions, usedBy, reason);
     }
 
     InvitationStatus status() {
-        Redemption.Denied denial = denial();
+        Denied denial = denial();
         return new InvitationStatus(
                 id.toString(),
                 denial == null ? "open" : denial.name().toLowerCase(Locale.ROOT),
