@@ -39,6 +39,7 @@ final class InvitationTest {
     }
 
     @Test
+    @Tag("long")
     void twoSimultaneousJoinsAdmitExactlyOneAlsoAfterACrash() throws Exception {
         WarrenNode second = Dist.node(lan, "second", 3);
         second.startAgent();
