@@ -65,7 +65,8 @@ final class ArchitectureTest {
             agent.probe may use loop host kernel firewall path
             agent.member may use loop store host
             agent.names may use config dns host kernel container member
-            agent.reconcile may use loop config store host kernel firewall path probe container tunnel member names
+            agent.keys may use store host tunnel member
+            agent.reconcile may use loop config store host kernel firewall path probe container tunnel member names keys
             agent.report may use store host path container tunnel member reconcile
             agent.why may use config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use

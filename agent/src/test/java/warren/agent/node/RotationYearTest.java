@@ -65,6 +65,8 @@ class RotationYearTest {
                 down.remove(crashed);
                 agents.pass(Duration.ofSeconds(4));
                 agents.all().forEach(agent -> keys.add(agent.key().publicKey()));
+                System.out.printf(
+                        "seed %d, day %d: %d key rotations%n", seed, day, keys.size() - size);
             }
             agents.unite();
             for (Agents.Agent agent : down) {
