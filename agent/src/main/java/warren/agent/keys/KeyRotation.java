@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.member.GossipLoop;
+import warren.agent.member.KeyPublisher;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.NodeId;
@@ -64,7 +64,7 @@ public final class KeyRotation {
 
     private final Host host;
     private final NodeFiles files;
-    private final GossipLoop gossip;
+    private final KeyPublisher gossip;
     private final BiPredicate<NodeId, WireguardKeys> confirmed;
     private final @Nullable Duration period;
     private KeyAge age;
@@ -84,7 +84,7 @@ public final class KeyRotation {
     public KeyRotation(
             Host host,
             NodeFiles files,
-            GossipLoop gossip,
+            KeyPublisher gossip,
             BiPredicate<NodeId, WireguardKeys> confirmed,
             @Nullable Duration period)
             throws IOException {

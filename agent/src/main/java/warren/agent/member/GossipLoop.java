@@ -41,7 +41,7 @@ import warren.net.IpAddress;
 
 /// The thread `gossip`. It owns the gossip core, its socket, this node's record and the records
 /// file. Public methods may be called from any thread.
-public final class GossipLoop {
+public final class GossipLoop implements KeyPublisher {
     private static final Logger LOG = System.getLogger(GossipLoop.class.getName());
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -164,6 +164,7 @@ public final class GossipLoop {
                 PATIENCE);
     }
 
+    @Override
     public MembersView view() {
         return view;
     }
@@ -195,6 +196,7 @@ public final class GossipLoop {
     }
 
     /// The members from before a migration that this node has not met again.
+    @Override
     public List<PendingPeer> pendingPeers() {
         return pending.all();
     }
@@ -357,7 +359,7 @@ public final class GossipLoop {
         loop.offer(() -> publishNow(change, 0));
     }
 
-    /// Publishes this node's keys. The record is saved when this returns.
+    @Override
     public void publishKeys(WireguardKeys keys) throws IOException {
         loop.run(
                 () -> {

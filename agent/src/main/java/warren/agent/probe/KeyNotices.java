@@ -79,7 +79,7 @@ public final class KeyNotices {
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Map<Long, Peer> byAlias = new HashMap<>();
 
-    /// The digest of this node's keys that each peer last reported.
+    /// The digest of this node's keys that each peer last confirmed.
     private final Map<NodeId, Long> confirmed = new ConcurrentHashMap<>();
 
     private @Nullable NodeRecord own;
@@ -198,9 +198,10 @@ public final class KeyNotices {
             peer.confirmTo = from;
             onRecord.accept(notice.record());
         }
-        boolean changed = !Objects.equals(confirmed.put(known.id(), notice.held()), notice.held());
-        if (changed
-                && notice.held() == ownDigest
+        // A replayed notice must not undo a confirmation. A peer that lost the keys asks for them
+        // itself.
+        if (notice.held() == ownDigest
+                && !Objects.equals(confirmed.put(known.id(), ownDigest), ownDigest)
                 && Objects.requireNonNull(own).wireguardKeys().next() != null) {
             onConfirmed.run();
         }

@@ -16,6 +16,7 @@ import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.PeerPlan;
 import warren.agent.tunnel.PeerWish;
 import warren.agent.tunnel.Tunnel;
+import warren.cluster.node.LabelledHash;
 import warren.cluster.node.NodeId;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
@@ -31,6 +32,12 @@ import warren.tunnel.uapi.UapiException;
 /// to the reconcile loop.
 final class DeviceWriter {
     private static final Logger LOG = System.getLogger(DeviceWriter.class.getName());
+
+    /// Holds the allowed IPs of peers while they are recreated. Without a peer, the kernel answers
+    /// "host unreachable", which fails new TCP connections. The key is a hash, so no one has its
+    /// private key.
+    private static final PublicKey PLACEHOLDER =
+            new PublicKey(LabelledHash.of(32, "warren placeholder peer"));
 
     private final Tunnel tunnel;
     private final int listenPort;
@@ -82,6 +89,12 @@ final class DeviceWriter {
         List<PeerConfig> changes = new ArrayList<>();
         List<PeerState> kept = new ArrayList<>();
         for (PeerState peer : actual) {
+            if (recreate.contains(peer.publicKey()) && peer.endpoint() != null) {
+                changes.add(
+                        PeerConfig.of(PLACEHOLDER)
+                                .withEndpoint(peer.endpoint())
+                                .changingAllowedIps(List.of(), peer.allowedIps()));
+            }
             if (owners.isAnothers(peer) || recreate.contains(peer.publicKey())) {
                 changes.add(PeerConfig.removal(peer.publicKey()));
             } else {
@@ -90,6 +103,9 @@ final class DeviceWriter {
         }
         changes.addAll(
                 PeerPlan.changes(wishes, kept, byNode, trials, tunnel.holdsEndpoints(), now));
+        if (!recreate.isEmpty()) {
+            changes.add(PeerConfig.removal(PLACEHOLDER));
+        }
         return changes;
     }
 

@@ -24,6 +24,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
+import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -196,8 +197,15 @@ public final class TunnelStep {
 
     /// The state of one peer, or null where the device does not have it, or for another member.
     public static @Nullable PeerState find(DeviceState state, Member member) {
+        IpPrefix address = IpPrefix.of(member.address());
         return state.peer(member.record().content().wireguardKey())
                 .filter(peer -> KeyOwners.isOf(member, peer))
+                // During a rotation, the device may still have the previous key.
+                .or(
+                        () ->
+                                state.peers().stream()
+                                        .filter(peer -> peer.allowedIps().contains(address))
+                                        .findFirst())
                 .orElse(null);
     }
 }

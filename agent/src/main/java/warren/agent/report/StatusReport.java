@@ -23,6 +23,7 @@ import warren.agent.member.Standing;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.store.SavedNode;
+import warren.agent.tunnel.PeerWatch;
 import warren.cluster.gossip.Unreadable;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -247,8 +248,9 @@ public final class StatusReport {
             List<Unreadable> unreadable,
             Instant now) {
         NodeRecord record = member.record();
-        Long age = state == null ? null : age(state.lastHandshake(), now);
-        boolean direct = state != null && PeerState.isFresh(state.lastHandshake(), now);
+        Instant handshake = state == null ? null : lastHandshake(member.id(), state);
+        Long age = age(handshake, now);
+        boolean direct = PeerState.isFresh(handshake, now);
         return new PeerStatus(
                 record.name(),
                 record.id().toString(),
@@ -270,6 +272,13 @@ public final class StatusReport {
                         .filter(input -> input.sender().equals(record.id()))
                         .map(input -> VersionReport.describe(input, gossip.view()))
                         .toList());
+    }
+
+    private @Nullable Instant lastHandshake(NodeId id, PeerState state) {
+        PeerWatch.Contact contact = reconciler.contacts().get(id);
+        return state.lastHandshake() != null || contact == null
+                ? state.lastHandshake()
+                : contact.lastHandshake();
     }
 
     private String path(NodeId peer) {

@@ -123,8 +123,12 @@ public final class StateDirectory {
         }
         try (FileChannel previous = FileChannel.open(file, StandardOpenOption.WRITE)) {
             write(name, content);
-            previous.write(ByteBuffer.allocate((int) Math.min(previous.size(), FILE_LIMIT)));
-            previous.force(true);
+            try {
+                previous.write(ByteBuffer.allocate((int) Math.min(previous.size(), FILE_LIMIT)));
+                previous.force(true);
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "cannot wipe the previous {0} reason={1}", file, reason(e));
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.net.PeerState;
+import warren.net.PublicKey;
 
 /// Notices which peers of the tunnel were sent something and did not answer, by comparing what the
 /// device counts from one look to the next. Confined to the reconcile loop, [#contacts] apart.
@@ -65,6 +66,10 @@ public final class PeerWatch {
 
     private volatile Map<NodeId, Contact> contacts = Map.of();
 
+    private record Handshake(PublicKey key, Instant at) {}
+
+    private final Map<NodeId, Handshake> handshakes = new HashMap<>();
+
     /// As of the last look. Called from any thread.
     public Map<NodeId, Contact> contacts() {
         return contacts;
@@ -72,11 +77,25 @@ public final class PeerWatch {
 
     public void observe(Map<NodeId, PeerState> peers, Instant now) {
         Map<NodeId, Contact> next = new HashMap<>();
-        peers.forEach((id, peer) -> next.put(id, next(contacts.get(id), peer, now)));
+        peers.forEach(
+                (id, peer) ->
+                        next.put(id, next(contacts.get(id), peer, lastHandshake(id, peer), now)));
+        handshakes.keySet().retainAll(peers.keySet());
         contacts = Map.copyOf(next);
     }
 
-    private static Contact next(@Nullable Contact last, PeerState peer, Instant now) {
+    /// The device forgets a peer's last handshake when its key changes.
+    private @Nullable Instant lastHandshake(NodeId id, PeerState peer) {
+        if (peer.lastHandshake() != null) {
+            handshakes.put(id, new Handshake(peer.publicKey(), peer.lastHandshake()));
+            return peer.lastHandshake();
+        }
+        Handshake earlier = handshakes.get(id);
+        return earlier == null || earlier.key.equals(peer.publicKey()) ? null : earlier.at;
+    }
+
+    private static Contact next(
+            @Nullable Contact last, PeerState peer, @Nullable Instant handshake, Instant now) {
         boolean answers = peer.rxBytes() > 0; // or all that was sent is unanswered
         Contact since =
                 last != null && peer.rxBytes() == last.rxBytes && peer.txBytes() >= last.txBytes
@@ -96,12 +115,11 @@ public final class PeerWatch {
             asked = unanswered >= QUESTION_BYTES ? now : null;
         }
         Instant trying = since.trying;
-        if (PeerState.isFresh(peer.lastHandshake(), now)) {
+        if (PeerState.isFresh(handshake, now)) {
             trying = null;
         } else if (trying == null && last != null && peer.rxBytes() > last.rxBytes) {
             trying = now;
         }
-        return new Contact(
-                since.rxBytes, since.txBytes, since.sinceNews, asked, trying, peer.lastHandshake());
+        return new Contact(since.rxBytes, since.txBytes, since.sinceNews, asked, trying, handshake);
     }
 }

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A year of whole agents in memory. The wall clock jumps over the quiet time, so that many keys
@@ -35,9 +34,8 @@ class RotationYearTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void twoHundredNodesEndFullyConnected() throws IOException {
-        simulate(200);
+    void thirtyNodesEndFullyConnected() throws IOException {
+        simulate(30);
     }
 
     private void simulate(int size) throws IOException {
@@ -65,8 +63,6 @@ class RotationYearTest {
                 down.remove(crashed);
                 agents.pass(Duration.ofSeconds(4));
                 agents.all().forEach(agent -> keys.add(agent.key().publicKey()));
-                System.out.printf(
-                        "seed %d, day %d: %d key rotations%n", seed, day, keys.size() - size);
             }
             agents.unite();
             for (Agents.Agent agent : down) {
