@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import warren.control.ControlClient;
+import warren.lab.Fixtures;
+import warren.lab.KeyRotations;
+import warren.lab.Lan;
+import warren.lab.Traffic;
+import warren.lab.TwoSites;
+import warren.lab.TwoSites.Route;
+import warren.lab.WarrenNode;
+
+/// WireGuard key rotation with real processes and userspace tunnels.
+@Tag("root")
+final class KeyRotationTest {
+    private static final int ROTATIONS = Integer.getInteger("warren.rotations", 50);
+
+    @Test
+    void threeRotationsLoseNoPacket() {
+        assertLossless(Route.DIRECT, 3, false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void manyRotationsLoseNoPacket(Route route) {
+        assertLossless(route, ROTATIONS, false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void simultaneousRotationsLoseNoPacket(Route route) {
+        assertLossless(route, ROTATIONS, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void aNodeThatMissedThreeRotationsReturns(Route route) {
+        assertReturns(route, sites -> sites.b);
+    }
+
+    @Test
+    @Tag("long")
+    void theOnlyRelayReturnsAfterMissingThreeRotations() {
+        assertReturns(Route.RELAYED, sites -> sites.hub);
+    }
+
+    private static void assertReturns(Route route, Function<TwoSites, WarrenNode> choice) {
+        try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
+            sites.start("userspace");
+            WarrenNode down = choice.apply(sites);
+            down.machine().reboot();
+            for (int i = 0; i < 3; i++) {
+                KeyRotations.rotate(
+                        sites.nodes().stream().filter(node -> node != down).toList(), () -> {});
+            }
+            down.startAgent();
+            sites.awaitConnected();
+            sites.nodes().forEach(WarrenNode::awaitHealthy);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void rotationWaitsUntilAnOldMemberIsUpgraded() {
+        try (Lan lan = new Lan()) {
+            WarrenNode a = Dist.node(lan, "a", 1);
+            WarrenNode old =
+                    new WarrenNode(
+                            lan.machine("legacy", 2), Fixtures.path("old-release", "3e15212"));
+            a.init();
+            old.join(a);
+            Interruption.containers(a, old);
+            String before = key(a);
+
+            a.ask(ControlClient::rotateKey);
+            a.await(
+                    "it names the old member",
+                    agent -> String.valueOf(agent.key().waiting()).contains("legacy"));
+            String status = a.warren("status").out();
+            assertTrue(status.contains(a.ask(ControlClient::key).waiting()), status);
+            assertEquals(List.of(), new SteadyPing(a, "ca", NodeGroup.address(old)).unanswered());
+            assertEquals(before, key(a));
+
+            old.upgrade(Dist.launcher());
+            a.await(
+                    "the rotation completes",
+                    agent -> !agent.key().publicKey().equals(before) && !agent.key().rotating());
+            String oldKey = key(old);
+            old.warren("key", "rotate").orFail();
+            assertNotEquals(oldKey, key(old));
+            a.awaitPing("ca", NodeGroup.address(old));
+        }
+    }
+
+    private static String key(WarrenNode node) {
+        return node.ask(ControlClient::key).publicKey();
+    }
+
+    /// @param together whether all nodes rotate at once; otherwise the two ends alternate
+    private static void assertLossless(Route route, int rotations, boolean together) {
+        try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
+            sites.start("userspace");
+            Set<List<String>> paths = new LinkedHashSet<>();
+            Traffic traffic = new Traffic(sites);
+            for (int i = 0; i < rotations; i++) {
+                KeyRotations.rotate(
+                        together ? sites.nodes() : List.of(i % 2 == 0 ? sites.a : sites.b),
+                        () -> paths.add(sites.paths()));
+            }
+            Traffic.Result result = traffic.stop();
+            paths.add(sites.paths());
+            System.out.printf(
+                    "%s, %d rotations, together=%b: %s%n", route, rotations, together, result);
+            assertAll(
+                    () ->
+                            assertEquals(
+                                    List.of(),
+                                    result.lostPings(),
+                                    () -> sites.a.log() + "\n" + sites.b.log()),
+                    () -> assertEquals(0, result.lostSegments(), "lost TCP segments"),
+                    () -> assertEquals(Set.of(sites.expectedPaths()), paths));
+        }
+    }
+}
