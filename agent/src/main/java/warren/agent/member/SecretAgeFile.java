@@ -69,6 +69,17 @@ final class SecretAgeFile {
         }
     }
 
+    /// Makes the age start at zero when rotation is enabled again.
+    void delete() {
+        try {
+            if (directory.read(NodeFiles.SECRET_AGE) != null) {
+                directory.delete(NodeFiles.SECRET_AGE);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "secret age not deleted reason={0}", e.getMessage());
+        }
+    }
+
     /// Writes the file for a new secret, after a clock step, and otherwise once an hour.
     void update(int tag, Duration age, Instant now) {
         Entry next = new Entry(tag, age.toSeconds(), now.getEpochSecond());

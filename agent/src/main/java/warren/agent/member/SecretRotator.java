@@ -38,6 +38,7 @@ public final class SecretRotator {
     /// Call it once, after gossip has started.
     public void start() throws IOException {
         if (interval == null) {
+            file.delete();
             return;
         }
         int tag = gossip.standing().newest().tag();

@@ -111,6 +111,15 @@ class ScheduledSecretRotationTest {
     }
 
     @Test
+    void enablingAgainStartsANewInterval() throws IOException {
+        a.configure("secret-rotation = 30d");
+        a.configure("secret-rotation = off");
+        a.host().setClock(YEAR);
+        a.configure("secret-rotation = 30d");
+        assertEpochAfter(100, 1);
+    }
+
+    @Test
     void aLongDowntimeCausesOneRotation() throws IOException {
         scheduleAll("30d");
         for (Agent agent : agents.all()) {
