@@ -120,9 +120,8 @@ public final class Device {
     }
 
     /// Gives a peer another public key, and keeps its configuration, counters and sessions. If it
-    /// is in use, a handshake
-    /// starts at once; equal keys do only that. Does nothing if `from` is unknown, or if `to`
-    /// belongs to another peer or this device.
+    /// is in use, a handshake starts at once; equal keys do only that. Does nothing if `from` is
+    /// unknown, or if `to` belongs to another peer or this device.
     public void rotatePeerKey(PublicKey from, PublicKey to, long nowNanos, Outbox outbox) {
         writing.lock();
         try {

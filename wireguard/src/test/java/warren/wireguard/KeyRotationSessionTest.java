@@ -74,6 +74,17 @@ class KeyRotationSessionTest {
     }
 
     @Test
+    void newKeyMayRepeatTheTimestampsOfTheOldOne() {
+        TestNode restarted = TestNode.seeded("192.0.2.9", 9);
+        restarted.addPeer(pair.b, "0.0.0.0/0");
+        follow(pair.b, restarted.key());
+        pair.b.sent.clear();
+        restarted.send(TestNode.ip("10.0.0.1", "10.0.0.2", 40, 1));
+        pair.b.receive(restarted.sent.remove());
+        assertEquals(MessageKind.RESPONSE, pair.b.sent.remove().kind());
+    }
+
+    @Test
     void keyOfAnotherPeerOrOfTheDeviceIsRefused() {
         Peer peer = pair.a.peer(pair.b);
         Peer third = pair.a.device.addPeer(new X25519().publicKey(key()));

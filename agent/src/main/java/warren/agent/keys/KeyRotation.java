@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -34,27 +33,13 @@ import warren.wireguard.X25519;
 /// it, and switches.
 ///
 /// Saving the key file is the commit point. Until then the next key exists only in memory. A
-/// restarted agent
-/// publishes and uses whichever key the file holds. Confined to the reconcile loop unless noted.
+/// restarted agent publishes and uses whichever key the file holds. Confined to the reconcile loop
+/// unless noted.
 public final class KeyRotation {
     private static final Logger LOG = System.getLogger(KeyRotation.class.getName());
 
     /// Spreads out overdue rotations, as when the last node of a cluster is upgraded.
     private static final Duration OVERDUE_SPREAD = Duration.ofMinutes(10);
-
-    /// Why the key is replaced. That limits the wait for confirmations, so that no peer can keep a
-    /// key in use indefinitely.
-    private enum Reason {
-        SCHEDULE(Duration.ofDays(1)),
-        REQUEST(Duration.ofMinutes(1)),
-        CLOCK(Duration.ofSeconds(1));
-
-        final Duration timeout;
-
-        Reason(Duration timeout) {
-            this.timeout = timeout;
-        }
-    }
 
     /// How long a rotation may take before `status` explains the wait, and the interval of passes
     /// that check on it.
@@ -95,7 +80,7 @@ public final class KeyRotation {
         this.period = period;
         this.age = KeyAge.load(files.directory(), gossip.view().own().content().wireguardKey());
         this.unblockedSince = host.instant();
-        this.progress = new Progress(age, due(), age.requested(), null);
+        this.progress = new Progress(age, due(), age.pending() != null, null);
     }
 
     public static PrivateKey generate(RandomGenerator random) {
@@ -110,7 +95,7 @@ public final class KeyRotation {
 
     /// Requests a rotation. The request survives a restart.
     public void request() throws IOException {
-        KeyAge requested = new KeyAge(age.key(), age.created(), true);
+        KeyAge requested = age.withPending(RotationReason.REQUESTED);
         requested.save(files.directory());
         age = requested;
         saved = requested;
@@ -121,6 +106,13 @@ public final class KeyRotation {
     /// on any thread.
     public void clockWentBack() {
         clockWentBack = true;
+    }
+
+    /// Saves the same request for a node that is about to start.
+    public static void saveClockWentBack(NodeFiles files, PublicKey key) throws IOException {
+        KeyAge.load(files.directory(), key)
+                .withPending(RotationReason.CLOCK)
+                .save(files.directory());
     }
 
     /// Called on any thread.
@@ -157,7 +149,10 @@ public final class KeyRotation {
         checkedNanos = host.nanoTime();
         Instant now = host.instant();
         if (age.created().isAfter(now)) {
-            age = new KeyAge(age.key(), now, age.requested());
+            age = new KeyAge(age.key(), now, age.pending());
+        }
+        if (clockWentBack) {
+            age = age.withPending(RotationReason.CLOCK);
         }
         String blocker = RotationBlockers.beforeAnnouncing(gossip.view(), gossip.pendingPeers());
         if (blocker != null || unblockedSince.isAfter(now)) {
@@ -165,8 +160,8 @@ public final class KeyRotation {
         }
         String waiting = null;
         try {
-            Reason reason = reason();
-            if (blocker != null && reason != Reason.CLOCK) {
+            RotationReason reason = reason();
+            if (blocker != null && reason != RotationReason.CLOCK) {
                 waiting =
                         reason != null || (period != null && !age.due(period).isAfter(now))
                                 ? blocker
@@ -195,22 +190,24 @@ public final class KeyRotation {
         return Collections.max(List.of(age.due(period), unblockedSince.plus(age.jitter(spread))));
     }
 
-    private @Nullable Reason reason() {
+    private @Nullable RotationReason reason() {
         if (clockWentBack) {
-            return Reason.CLOCK;
+            return RotationReason.CLOCK;
         }
-        if (age.requested()) {
-            return Reason.REQUEST;
+        if (age.pending() != null) {
+            return age.pending();
         }
         Instant due = due();
         return next != null || (due != null && !due.isAfter(host.instant()))
-                ? Reason.SCHEDULE
+                ? RotationReason.SCHEDULE
                 : null;
     }
 
     /// Returns why the rotation waits, or null.
     private @Nullable String step(
-            Reason reason, Map<NodeId, PeerWatch.Contact> contacts, Consumer<PrivateKey> device)
+            RotationReason reason,
+            Map<NodeId, PeerWatch.Contact> contacts,
+            Consumer<PrivateKey> device)
             throws IOException {
         NextKey announced = next;
         if (announced == null) {
@@ -233,13 +230,10 @@ public final class KeyRotation {
         files.saveTunnelKey(announced.secret);
         gossip.publishKeys(new WireguardKeys(announced.key, null));
         device.accept(announced.secret);
-        age = new KeyAge(announced.key, host.instant(), false);
+        age = new KeyAge(announced.key, host.instant(), null);
         next = null;
         clockWentBack = false;
-        LOG.log(
-                Level.INFO,
-                "WireGuard key rotated reason={0}",
-                reason.name().toLowerCase(Locale.ROOT));
+        LOG.log(Level.INFO, "WireGuard key rotated reason={0}", reason.label());
         if (blocker != null) {
             LOG.log(Level.WARNING, "key rotation stopped waiting: {0}", blocker);
         }

@@ -18,9 +18,8 @@ import warren.cluster.store.PendingPeer;
 
 /// The reasons for which a key rotation waits, as messages.
 final class RotationBlockers {
-    /// A tunnel that receives anything replies within ten seconds, and counters are read every
-    /// five.
-    private static final Duration ACTIVE = Duration.ofSeconds(20);
+    /// NAT keepalives are 25 seconds apart, and counters are read every five.
+    private static final Duration ACTIVE = Duration.ofSeconds(35);
 
     private static final int NAMED = 4;
 
@@ -44,7 +43,7 @@ final class RotationBlockers {
         if (!older.isEmpty()) {
             return "the key-rotation capability is missing on "
                     + list(older)
-                    + "; upgrade Warren there, or run `warren forget NODE` for a node that is gone";
+                    + "; upgrade Warren or make room in a full node record there, or run `warren forget NODE` for a node that is gone";
         }
         return RecordBudget.fitsNextKey(view.own().content())
                 ? null

@@ -35,7 +35,7 @@ final class ClockWatch {
     /// Reports an earlier start of this node, at the time that this machine's clock showed then.
     void startedAt(long epochSeconds) {
         latestSeconds = Math.max(latestSeconds, epochSeconds);
-        if (isBehind() && renewed.compareAndSet(false, true)) {
+        if (isBehind(host, latestSeconds) && renewed.compareAndSet(false, true)) {
             LOG.log(
                     Level.WARNING,
                     "clock is behind an earlier start of this node, generating a new key"
@@ -45,8 +45,8 @@ final class ClockWatch {
         }
     }
 
-    private boolean isBehind() {
-        return latestSeconds - host.instant().getEpochSecond() > TOLERATED_SECONDS;
+    static boolean isBehind(Host host, long epochSeconds) {
+        return epochSeconds - host.instant().getEpochSecond() > TOLERATED_SECONDS;
     }
 
     /// One sentence for the user while the clock is behind, else null.

@@ -16,6 +16,7 @@ import warren.agent.host.Host;
 import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.keys.KeyRotation;
 import warren.agent.loop.Loop;
 import warren.agent.migration.Migration;
 import warren.agent.store.NodeFiles;
@@ -160,10 +161,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
         files.saveInterface(config.interfaceName(), tunnel.interfaceName());
         SavedNode node = saved.withOwn(nextInstance(saved));
+        long previousStart = Instance.startedAt(saved.own().content().instance());
+        if (ClockWatch.isBehind(
+                host, previousStart)) { // first, because the new record erases the evidence
+            KeyRotation.saveClockWentBack(files, node.own().content().wireguardKey());
+        }
         files.saveRecords(node.cluster(), node.own(), node.others());
         JoinedNode resumed = JoinedNode.start(host, config, node, files);
         joined = resumed;
-        resumed.startedBefore(Instance.startedAt(saved.own().content().instance()));
+        resumed.startedBefore(previousStart);
         LOG.log(
                 Level.INFO,
                 "node resumed name={0} id={1} cluster={2}",

@@ -26,10 +26,9 @@ import warren.net.Endpoint;
 import warren.net.PublicKey;
 
 /// Sends a [KeyNotice] to each peer until it confirms that it has this node's keys. Nothing is
-/// saved: after a start every
-/// peer is unconfirmed, which completes an interrupted rotation and fetches the keys that changed
-/// meanwhile.
-/// Confined to the `paths` loop, except for [#hasConfirmed].
+/// saved: after a start every peer is unconfirmed, which completes an interrupted rotation and
+/// fetches the keys that changed meanwhile. Confined to the `paths` loop, except for
+/// [#hasConfirmed].
 public final class KeyNotices {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);

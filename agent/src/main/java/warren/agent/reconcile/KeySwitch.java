@@ -18,10 +18,8 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
 /// Moves the device to new keys with the least interruption. The userspace device keeps its
-/// sessions. Kernel WireGuard
-/// cannot, so traffic to or from it waits for a handshake, which this class repeats much sooner
-/// than WireGuard's five seconds. Confined to
-/// the reconcile loop.
+/// sessions. Kernel WireGuard cannot, so traffic to or from it waits for a handshake, which this
+/// class repeats much sooner than WireGuard's five seconds. Confined to the reconcile loop.
 final class KeySwitch {
     /// The first handshake timeout at the end with the lower and with the higher node ID. They
     /// differ because crossed handshakes fail in the kernel.

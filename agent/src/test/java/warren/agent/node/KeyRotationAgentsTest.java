@@ -122,7 +122,10 @@ class KeyRotationAgentsTest {
     void waitsAMinuteForAPeerWhoseTunnelRunsWithoutItsAgent() throws IOException {
         c.kill();
         String before = a.daemon().node().rotateKey().publicKey();
-        receiveFromC(50);
+        for (int keepalive = 0; keepalive < 2; keepalive++) {
+            receiveFromC(1);
+            agents.pass(Duration.ofSeconds(24));
+        }
         assertEquals(before, a.key().publicKey());
         assertTrue(a.key().waiting().contains("from c;"), a.key().waiting());
         PublicKey announced = a.saved().own().wireguardKeys().next();
@@ -183,12 +186,23 @@ class KeyRotationAgentsTest {
     }
 
     @Test
-    void clockThatWentBackRotatesTheKey() throws IOException {
+    void clockThatWentBackRotatesTheKeyEvenIfTheAgentCrashes() throws IOException {
         String before = a.key().publicKey();
         a.host().setClock(-DAY);
         a.restart();
+        a.kill();
+        a.restart();
         agents.pass(Duration.ofSeconds(5));
         assertNotEquals(before, a.key().publicKey());
+        assertConnected();
+    }
+
+    @Test
+    void keyIsNotSavedWhileItCannotBeAnnounced() throws IOException {
+        Files.createDirectories(a.file("records.new/obstacle"));
+        a.daemon().node().rotateKey();
+        agents.pass(Duration.ofMinutes(2));
+        assertTrue(a.key().waiting().startsWith("cannot save"), a.key().waiting());
         assertConnected();
     }
 

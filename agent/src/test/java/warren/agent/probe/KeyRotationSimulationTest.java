@@ -44,9 +44,8 @@ import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
 /// A year of [KeyRotation] and [KeyNotices] with packet loss, partitions and crashes. There is no
-/// gossip or join exchange to
-/// help. Two nodes are connected if each holds the key in the other's key file. `RotationYearTest`
-/// runs fewer, whole agents.
+/// gossip or join exchange to help. Two nodes are connected if each holds the key in the other's
+/// key file. `RotationYearTest` runs fewer, whole agents.
 class KeyRotationSimulationTest {
     private static final int STEP_DAYS = 2;
 

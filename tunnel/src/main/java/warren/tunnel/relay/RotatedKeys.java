@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import warren.net.PublicKey;
 
 /// The line `keys LISTED CURRENT [NEXT]` of the members file: the member that is listed under one
-/// key now receives
-/// handshakes under others. Older relays skip the line.
+/// key now receives handshakes under others. Older relays skip the line.
 public record RotatedKeys(PublicKey listed, List<PublicKey> keys) {
     /// The current key and the next.
     static final int MAX = 2;
