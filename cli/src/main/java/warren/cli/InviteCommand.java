@@ -89,7 +89,8 @@ final class InviteCommand {
         } else if (!revoked.usedBy().isEmpty()) {
             console.warn(
                     "nodes that already used it keep their access: "
-                            + String.join(", ", revoked.usedBy()));
+                            + String.join(", ", revoked.usedBy())
+                            + "; remove them with `warren evict ID`");
         }
     }
 }

@@ -85,7 +85,10 @@ final class Words {
             // Reported below, without repeating the argument.
         }
         throw new UsageException(
-                option.name() + " must be from 1s to " + max.toDays() + "d, such as 15m or 2h");
+                option.name()
+                        + " must be a whole number and one unit, from 1s to "
+                        + max.toDays()
+                        + "d, such as 15m or 2h");
     }
 
     String operand(int index) {

@@ -84,7 +84,7 @@ public final class Redeemer {
         }
         throw refused(
                 "the invitation's issuer did not answer: " + String.join(", ", failures),
-                "it must be running and reachable from this host",
+                "start its agent and open that TCP port, or run `warren invite` on a member that this host can reach",
                 true);
     }
 

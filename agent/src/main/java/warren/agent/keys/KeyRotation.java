@@ -225,7 +225,12 @@ public final class KeyRotation {
                         host.instant());
         long waitedNanos = host.nanoTime() - announced.announcedNanos;
         if (blocker != null && waitedNanos < reason.timeout.toNanos()) {
-            return waitedNanos < CHECK_NANOS ? null : blocker;
+            return waitedNanos < CHECK_NANOS
+                    ? null
+                    : blocker
+                            + ". The key changes regardless after "
+                            + reason.timeout.toMinutes()
+                            + " min";
         }
         files.saveTunnelKey(announced.secret);
         gossip.publishKeys(new WireguardKeys(announced.key, null));

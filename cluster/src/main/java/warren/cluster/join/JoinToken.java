@@ -52,7 +52,9 @@ public record JoinToken(ClusterId cluster, ClusterSecret secret, List<HostPort> 
             throw new IllegalArgumentException(
                     token.matches("(?s)warren\\d+\\..*")
                             ? "this join token is from another version of Warren"
-                            : "not a join token: a token starts with " + PREFIX);
+                            : "not a join token: a token starts with "
+                                    + PREFIX
+                                    + " and an invitation with warren2.");
         }
         byte[] bytes = decode(token);
         byte[] secret = new byte[0];
