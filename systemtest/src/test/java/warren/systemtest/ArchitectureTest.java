@@ -50,30 +50,31 @@ final class ArchitectureTest {
             cluster.address may use node store
             cluster.network may use node store
             cluster.gossip may use node secret join network
+            agent.problem may use
             agent.loop may use
-            agent.store may use
+            agent.store may use problem
             agent.config may use
-            agent.kernel may use
-            agent.firewall may use kernel
+            agent.kernel may use problem
+            agent.firewall may use problem kernel
             agent.path may use kernel
-            agent.container may use kernel store
-            agent.process may use
-            agent.tunnel may use process kernel path store
-            agent.migration may use store container
-            agent.dns may use kernel firewall container
-            agent.host may use dns process loop kernel firewall container tunnel
-            agent.probe may use loop host kernel firewall path
-            agent.member may use loop store host
-            agent.names may use config dns host kernel container member
-            agent.keys may use store host tunnel member
-            agent.reconcile may use loop config store host kernel firewall path probe container tunnel member names keys
-            agent.report may use store host path container tunnel member reconcile
-            agent.why may use config loop host kernel firewall path container tunnel member reconcile report
+            agent.container may use problem kernel store
+            agent.process may use problem
+            agent.tunnel may use problem process kernel path store
+            agent.migration may use problem store container
+            agent.dns may use problem kernel firewall container
+            agent.host may use problem dns process loop kernel firewall container tunnel
+            agent.probe may use problem loop host kernel firewall path
+            agent.member may use problem loop store host
+            agent.names may use problem config dns host kernel container member
+            agent.keys may use problem store host tunnel member
+            agent.reconcile may use problem loop config store host kernel firewall path probe container tunnel member names keys
+            agent.report may use problem store host path container tunnel member reconcile
+            agent.why may use problem config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
-            agent.cni may use api store kernel container tunnel names reconcile
-            agent.invitation may use api host store member
-            agent.network may use api host container member engine
-            agent.engine may use api member loop store host kernel firewall container names reconcile""";
+            agent.cni may use problem api store kernel container tunnel names reconcile
+            agent.invitation may use problem api host store member
+            agent.network may use problem api host container member engine
+            agent.engine may use problem api member loop store host kernel firewall container names reconcile""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.problem;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+import warren.control.Finding;
+
+/// Every kind of problem. The labels are part of the API: never rename one.
+/// `docs/troubleshooting.md` lists them.
+public enum ProblemCode {
+    // This node
+    AGENT_STALLED(Impact.OTHER),
+    CLOCK_BEHIND(Impact.OTHER),
+    IPV6_DISABLED(Impact.TUNNEL),
+    NODE_FAILED(Impact.TUNNEL),
+    OUTDATED_PROCESS(Impact.ADVISORY),
+    RECONCILE_FAILED(Impact.TUNNEL),
+    TUNNEL_STARTING(Impact.TUNNEL),
+
+    // State
+    STATE_MISSING(Impact.OTHER),
+    STATE_UNWRITABLE(Impact.OTHER),
+
+    // Ports
+    GOSSIP_NOT_LISTENING(Impact.TUNNEL),
+    JOIN_PORT_BLOCKED(Impact.OTHER),
+    JOIN_PORT_IN_USE(Impact.OTHER),
+    RELAY_FAILED(Impact.OTHER),
+    TUNNEL_PORT_IN_USE(Impact.TUNNEL),
+
+    // Firewall
+    FIREWALL_DROPS_DNS(Impact.OTHER),
+    FIREWALL_DROPS_ESTABLISHED(Impact.CONTAINERS),
+    FIREWALL_DROPS_FORWARDING(Impact.CONTAINERS),
+    FIREWALL_DROPS_GOSSIP(Impact.TUNNEL),
+    FIREWALL_DROPS_NDP(Impact.CONTAINERS),
+    FIREWALL_DROPS_TUNNEL(Impact.TUNNEL),
+    IPTABLES_FAILED(Impact.CONTAINERS),
+    NAT_UNAVAILABLE(Impact.OTHER),
+    RULESET_FAILED(Impact.TUNNEL),
+    RULESET_OUTDATED(Impact.OTHER),
+
+    // Routes
+    NO_ENDPOINT(Impact.TUNNEL),
+    NO_UNDERLAY_ROUTE(Impact.TUNNEL),
+    OVERLAY_ADDRESS_ON_UNDERLAY(Impact.OTHER),
+    ROUTE_CONFLICT(Impact.CONTAINERS),
+    ROUTE_OVERLAP(Impact.OTHER),
+
+    // Membership
+    CLONED_NODE(Impact.OTHER),
+    DUPLICATE_NAME(Impact.ADVISORY),
+    EVICTED(Impact.TUNNEL),
+    EVICTED_NODE_RUNNING(Impact.ADVISORY),
+    KEY_DISPUTED(Impact.OTHER),
+    KEY_ROTATION_OVERDUE(Impact.ADVISORY),
+    MIGRATION_PENDING(Impact.ADVISORY),
+    RECORD_FULL(Impact.OTHER),
+    SECRET_MISMATCH(Impact.OTHER),
+    SECRET_OUTDATED(Impact.TUNNEL),
+    VERSION_MISMATCH(Impact.OTHER),
+
+    // Peers
+    CLOCK_SKEW(Impact.OTHER),
+    MTU_BLACK_HOLE(Impact.OTHER),
+    MTU_TOO_SMALL(Impact.OTHER),
+    NO_RELAY(Impact.OTHER),
+    PEER_AGENT_DOWN(Impact.OTHER),
+    PEER_LEFT(Impact.OTHER),
+    PEER_UNREACHABLE(Impact.OTHER),
+    TRUST_MISMATCH(Impact.ADVISORY),
+    UDP_BLOCKED(Impact.OTHER),
+    VXLAN_BLOCKED(Impact.OTHER),
+
+    // Containers
+    ADDRESS_CONFLICT(Impact.OTHER),
+    CONTAINER_DOWN(Impact.CONTAINERS),
+    CONTAINER_FIREWALL(Impact.CONTAINERS),
+    CONTAINER_MISSING(Impact.CONTAINERS),
+    CONTAINER_UNREACHABLE(Impact.OTHER),
+    DNS_FAILED(Impact.OTHER),
+    NETWORKS_ISOLATED(Impact.OTHER),
+    ;
+
+    /// What a problem on a node can explain.
+    public enum Impact {
+        /// Why peers cannot reach that node.
+        TUNNEL,
+        /// Why its containers are unreachable although the node answers.
+        CONTAINERS,
+        OTHER,
+        /// Nothing is broken, so `doctor` passes.
+        ADVISORY
+    }
+
+    private final Impact impact;
+
+    ProblemCode(Impact impact) {
+        this.impact = impact;
+    }
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public Finding of(String cause, String remedy) {
+        return new Finding(label(), cause, remedy, null, null);
+    }
+
+    public boolean matches(Finding finding) {
+        return label().equals(finding.code());
+    }
+
+    /// A code of a later release counts as [Impact#OTHER].
+    public static Impact impact(Finding finding) {
+        return Stream.of(values())
+                .filter(code -> code.matches(finding))
+                .map(code -> code.impact)
+                .findFirst()
+                .orElse(Impact.OTHER);
+    }
+}

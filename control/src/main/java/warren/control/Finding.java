@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control;
+
+import org.jspecify.annotations.Nullable;
+
+/// A problem that a health check found.
+///
+/// @param code identifies the kind of problem, and is stable across releases
+/// @param command a shell command that applies the remedy, to be run as root on `node`; null if
+/// there is none
+/// @param node the name of the node that has the problem; null for the node that reports it
+public record Finding(
+        String code, String cause, String remedy, @Nullable String command, @Nullable String node)
+        implements Message {
+    public Finding {
+        code = Printable.of(code);
+        cause = Printable.of(cause);
+        remedy = Printable.of(remedy);
+        command = command == null ? null : Printable.of(command);
+        node = node == null ? null : Printable.of(node);
+    }
+
+    public Finding withCommand(String line) {
+        return new Finding(code, cause, remedy, line, node);
+    }
+
+    public Finding on(String name) {
+        return new Finding(code, cause, remedy, command, name);
+    }
+
+    /// The problem as one line for people.
+    public String line() {
+        return cause + "; " + remedy + (command == null ? "" : ": " + command);
+    }
+}
