@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unencrypted names of the nodes to which it sends containers' packets unencrypted
 /// @param peerVersions how many peers run each release, the most common first
 /// @param key the WireGuard key; null while uninitialised, and from older agents
+/// @param findings the problems with their codes; empty from older agents
 public record Status(
         State state,
         @Nullable String cluster,
@@ -28,7 +29,8 @@ public record Status(
         @Nullable PeerCount peers,
         List<String> unencrypted,
         List<VersionCount> peerVersions,
-        @Nullable KeyStatus key)
+        @Nullable KeyStatus key,
+        List<Finding> findings)
         implements Message {
 
     /// Whether the node belongs to a cluster. The words are part of the API.
@@ -97,11 +99,56 @@ public record Status(
                 null);
     }
 
+    public Status(
+            State state,
+            @Nullable String cluster,
+            @Nullable String network,
+            @Nullable NodeStatus node,
+            List<ContainerStatus> containers,
+            List<String> problems,
+            @Nullable SecretStatus secret,
+            @Nullable PeerCount peers,
+            List<String> unencrypted,
+            List<VersionCount> peerVersions,
+            @Nullable KeyStatus key) {
+        this(
+                state,
+                cluster,
+                network,
+                node,
+                containers,
+                problems,
+                secret,
+                peers,
+                unencrypted,
+                peerVersions,
+                key,
+                List.of());
+    }
+
     public Status {
+        findings = List.copyOf(findings);
         peerVersions = List.copyOf(peerVersions);
         containers = List.copyOf(containers);
         problems = List.copyOf(problems);
         unencrypted = List.copyOf(unencrypted);
+    }
+
+    /// Replaces the findings, and the problems with their lines.
+    public Status withFindings(List<Finding> found) {
+        return new Status(
+                state,
+                cluster,
+                network,
+                node,
+                containers,
+                found.stream().map(Finding::line).toList(),
+                secret,
+                peers,
+                unencrypted,
+                peerVersions,
+                key,
+                found);
     }
 
     /// The status of an agent before `init` or `join`.

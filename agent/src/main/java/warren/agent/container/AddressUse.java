@@ -6,10 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.Finding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -36,14 +39,18 @@ public record AddressUse(
     }
 
     /// Describes a conflict to the user in one sentence.
-    public static String describe(AddressPlan.Conflict conflict, Collection<Member> members) {
-        return "container "
-                + conflict.container()
-                + " has an address conflict: node "
-                + name(conflict.winner(), members)
-                + " also uses "
-                + conflict.address()
-                + "; detach it and attach it again";
+    public static Finding describe(
+            AddressPlan.Conflict conflict,
+            Collection<Member> members,
+            UnaryOperator<String> title) {
+        return ProblemCode.ADDRESS_CONFLICT.of(
+                "container "
+                        + title.apply(conflict.container())
+                        + " has an address conflict: node "
+                        + name(conflict.winner(), members)
+                        + " also uses "
+                        + conflict.address(),
+                "detach it and attach it again");
     }
 
     /// The node's name, followed by its id because two nodes may have the same name.

@@ -27,6 +27,7 @@ import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
+import warren.control.Finding;
 
 /// This machine's Docker, once a user has enabled it: makes our network there, and serves the
 /// driver. Public methods are called from any thread.
@@ -138,7 +139,7 @@ public final class DockerEngine implements AutoCloseable {
     }
 
     /// By network name. Empty unless Docker is enabled.
-    public Map<String, String> networkProblems() {
+    public Map<String, Finding> networkProblems() {
         return watching == null ? Map.of() : networks.problems();
     }
 

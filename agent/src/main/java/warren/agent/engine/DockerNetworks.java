@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.cluster.node.ClusterDescriptor;
+import warren.control.Finding;
 import warren.control.Problem;
 import warren.control.RefusedException;
 
@@ -22,7 +25,7 @@ final class DockerNetworks {
     private final ClusterDescriptor cluster;
     private final NetworkReplica replica;
     private final NamedDockerNetworks named;
-    private volatile Map<String, String> problems = Map.of();
+    private volatile Map<String, Finding> problems = Map.of();
 
     DockerNetworks(DockerApi docker, ClusterDescriptor cluster, NetworkReplica replica) {
         this.docker = docker;
@@ -32,7 +35,7 @@ final class DockerNetworks {
     }
 
     /// What the last [#reconcile] left undone, by network name. Any thread.
-    Map<String, String> problems() {
+    Map<String, Finding> problems() {
         return problems;
     }
 
@@ -44,14 +47,19 @@ final class DockerNetworks {
     /// Creates the default network and the named ones, and removes obsolete ones. A named network
     /// that Docker refuses is only recorded in [#problems].
     void reconcile() throws IOException {
-        Map<String, String> found = new TreeMap<>();
+        Map<String, Finding> found = new TreeMap<>();
         try {
             NamedDockerNetworks.Outcome outcome = named.reconcile(replica.table());
             found.putAll(outcome.problems());
             replica.reserve(outcome.reserved());
             reconcileDefault();
         } catch (IOException e) {
-            found.put(NAME, String.valueOf(e.getMessage()));
+            found.put(
+                    NAME,
+                    ProblemException.finding(
+                            e,
+                            ProblemCode.DOCKER_NETWORK_FAILED,
+                            "correct that and run `warren docker enable`"));
             throw e;
         } finally {
             problems = Collections.unmodifiableMap(found);
@@ -62,7 +70,8 @@ final class DockerNetworks {
     void reconcileOrFail() throws IOException {
         reconcile();
         if (!problems.isEmpty()) {
-            throw new IOException(String.join("; ", problems.values()));
+            throw new IOException(
+                    String.join("; ", problems.values().stream().map(Finding::line).toList()));
         }
     }
 

@@ -10,17 +10,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.OverlayNetwork;
+import warren.control.Finding;
 
 /// Makes Docker's networks match the network table. It removes only networks that it created, and
 /// only if the table contradicts them. Called under [DockerEngine]'s lock.
 final class NamedDockerNetworks {
     /// @param problems by network name
     /// @param reserved the subnets that Docker has outside the table, see [Reservation#subnets]
-    record Outcome(Map<String, String> problems, long reserved) {}
+    record Outcome(Map<String, Finding> problems, long reserved) {}
 
     private final DockerApi docker;
     private final OverlayNetwork overlay;
@@ -43,7 +45,7 @@ final class NamedDockerNetworks {
     Outcome reconcile(NetworkTable table) throws IOException {
         List<Definition> wanted =
                 table.definitions().stream().filter(it -> table.conflict(it) == null).toList();
-        Map<String, String> problems = new TreeMap<>();
+        Map<String, Finding> problems = new TreeMap<>();
         List<LocalNetwork> remaining = new ArrayList<>();
         long reserved = 0;
         for (LocalNetwork local : list()) {
@@ -55,8 +57,10 @@ final class NamedDockerNetworks {
                 }
                 problems.put(
                         local.name(),
-                        "cannot remove the obsolete Docker network %s (%s); stop or disconnect its containers"
-                                .formatted(local.name(), removed.message()));
+                        ProblemCode.DOCKER_NETWORK_FAILED.of(
+                                "cannot remove the obsolete Docker network %s (%s)"
+                                        .formatted(local.name(), removed.message()),
+                                "stop or disconnect its containers"));
             }
             remaining.add(local);
             if (!isWanted && local.subnet() != 0) {
@@ -64,7 +68,7 @@ final class NamedDockerNetworks {
             }
         }
         for (Definition network : wanted) {
-            String problem = collision(network, remaining);
+            Finding problem = collision(network, remaining);
             if (problem == null && remaining.stream().noneMatch(it -> it.matches(network))) {
                 problem = create(network);
             }
@@ -75,23 +79,28 @@ final class NamedDockerNetworks {
         return new Outcome(Collections.unmodifiableMap(problems), reserved);
     }
 
-    private @Nullable String collision(Definition network, List<LocalNetwork> present) {
+    private @Nullable Finding collision(Definition network, List<LocalNetwork> present) {
         for (LocalNetwork local : present) {
             if (local.name().equals(network.name())) {
                 if (!local.matches(network)) {
-                    return "Docker has a different network named %1$s; remove it with: docker network rm %1$s"
-                            .formatted(local.name());
+                    return ProblemCode.NETWORK_CONFLICT
+                            .of(
+                                    "Docker has a different network named " + network.name(),
+                                    "remove it with")
+                            .withCommand("docker network rm " + network.name());
                 }
             } else if (local.subnet() == network.subnet()) {
-                return "network %s is not isolated from the Docker network %s, which also uses %s; remove one of them"
-                        .formatted(network.name(), local.name(), network.prefix(overlay));
+                return ProblemCode.NETWORK_CONFLICT.of(
+                        "network %s is not isolated from the Docker network %s, which also uses %s"
+                                .formatted(network.name(), local.name(), network.prefix(overlay)),
+                        "remove one of them");
             }
         }
         return null;
     }
 
     /// @return the problem; null on success
-    private @Nullable String create(Definition network) throws IOException {
+    private @Nullable Finding create(Definition network) throws IOException {
         ObjectNode request = JsonMapper.shared().createObjectNode();
         request.put("Name", network.name()).put("Driver", DockerEngine.NAME);
         request.put("Internal", network.internal());
@@ -102,6 +111,11 @@ final class NamedDockerNetworks {
         DockerApi.Answer created = docker.ask("POST", "/networks/create", request.toString());
         return created.isDone()
                 ? null
-                : "cannot create the Docker network " + network.name() + ": " + created.message();
+                : ProblemCode.DOCKER_NETWORK_FAILED.of(
+                        "cannot create the Docker network "
+                                + network.name()
+                                + ": "
+                                + created.message(),
+                        "the agent retries once that is corrected");
     }
 }

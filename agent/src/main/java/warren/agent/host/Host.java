@@ -18,6 +18,7 @@ import warren.agent.loop.Loop;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
+import warren.control.Finding;
 import warren.net.IpAddress;
 
 /// The machine that a node runs on: time, threads, the network stack and sockets. Files and DNS
@@ -80,7 +81,7 @@ public interface Host extends InstantSource {
     boolean relay(Path directory) throws IOException;
 
     /// Why the agent, tunnel or relay still runs an earlier build, one sentence each. Any thread.
-    default List<String> outdatedProcesses() {
+    default List<Finding> outdatedProcesses() {
         return List.of();
     }
 

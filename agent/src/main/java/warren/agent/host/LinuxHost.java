@@ -35,6 +35,7 @@ import warren.agent.process.ProcessStarter;
 import warren.agent.process.RelaySupervisor;
 import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.Tunnel;
+import warren.control.Finding;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
 import warren.net.IpAddress;
@@ -188,10 +189,10 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public List<String> outdatedProcesses() {
+    public List<Finding> outdatedProcesses() {
         RelaySupervisor supervisor = relay;
         String launcher = System.getenv(Launcher.VARIABLE);
-        List<String> problems = new ArrayList<>();
+        List<Finding> problems = new ArrayList<>();
         if (launcher != null) {
             Stream.ofNullable(new ProcessStarter(List.of(launcher), System.getenv()).agentProblem())
                     .forEach(problems::add);

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinDoor;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.JoinResponder;
@@ -30,6 +31,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
+import warren.control.Finding;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -55,7 +57,7 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
     private @Nullable Closeable door;
 
     /// Why it is not.
-    private volatile @Nullable String shut;
+    private volatile @Nullable Finding shut;
 
     /// @param outcast returns why this node is no longer a member; null while it is one
     public JoinDesk(
@@ -83,7 +85,10 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
             door = host.listen(port, this);
             shut = null;
         } catch (IOException e) {
-            shut = e.getMessage() + "; nodes cannot join through this one until the port is free";
+            shut =
+                    ProblemCode.JOIN_PORT_IN_USE.of(
+                            String.valueOf(e.getMessage()),
+                            "nodes cannot join through this one until the port is free");
         }
     }
 
@@ -159,24 +164,26 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
     }
 
     /// That the port is shut, and one sentence for each evicted node that connected lately.
-    public List<String> problems() {
+    public List<Finding> problems() {
         long nowNanos = host.nanoTime();
         evictedCallers.values().removeIf(at -> nowNanos - at > CALLS_REMEMBERED_NANOS);
-        List<String> problems = new ArrayList<>();
-        String closed = shut;
+        List<Finding> problems = new ArrayList<>();
+        Finding closed = shut;
         if (closed != null) {
             problems.add(closed);
         }
         for (Eviction eviction : gossip.standing().evictions()) {
             if (evictedCallers.containsKey(eviction.evicted())) {
                 problems.add(
-                        "evicted node "
-                                + eviction.name()
-                                + " ("
-                                + eviction.evicted()
-                                + ") is still running and contacting this node; run `warren leave"
-                                + " --force` on it. If the eviction was a mistake, it can then join"
-                                + " again");
+                        ProblemCode.EVICTED_NODE_RUNNING.of(
+                                "evicted node "
+                                        + eviction.name()
+                                        + " ("
+                                        + eviction.evicted()
+                                        + ") is still running and contacting this node",
+                                "run `warren leave"
+                                        + " --force` on it. If the eviction was a mistake, it can then join"
+                                        + " again"));
             }
         }
         return problems;

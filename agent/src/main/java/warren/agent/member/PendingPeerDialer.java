@@ -10,9 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
+import warren.control.Finding;
 
 /// Re-forms a migrated cluster by running the join exchange with each [PendingPeer], and reports
 /// those that are still missing. Thread-safe.
@@ -44,19 +46,20 @@ public final class PendingPeerDialer {
     }
 
     /// One sentence for each missing peer.
-    public List<String> problems() {
+    public List<Finding> problems() {
         if (rejoiner.outcast() != null) {
             return List.of();
         }
         return gossip.pendingPeers().stream().map(this::describe).toList();
     }
 
-    private String describe(PendingPeer peer) {
-        return "waiting for node %s, which %s; if it is gone for good, run `warren evict %s`"
-                .formatted(
-                        peer.name(),
-                        failures.getOrDefault(peer.id(), "has not connected since the upgrade"),
-                        peer.id());
+    private Finding describe(PendingPeer peer) {
+        return ProblemCode.MIGRATION_PENDING.of(
+                "waiting for node "
+                        + peer.name()
+                        + ", which "
+                        + failures.getOrDefault(peer.id(), "has not connected since the upgrade"),
+                "if it is gone for good, run `warren evict " + peer.id() + "`");
     }
 
     private void round() {

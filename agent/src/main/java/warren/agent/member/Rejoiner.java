@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
@@ -27,6 +28,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
+import warren.control.Finding;
 
 /// Repeats the join exchange with members, to find lost peers or to get a secret that others hold.
 /// Thread-safe; each exchange runs on its own thread.
@@ -74,7 +76,7 @@ public final class Rejoiner {
     private final Map<NodeId, Long> refusals = new ConcurrentHashMap<>();
 
     /// Why the cluster does not take this node back; null while it does.
-    private volatile @Nullable String outcast;
+    private volatile @Nullable Finding outcast;
 
     public Rejoiner(Host host, SavedNode node, GossipLoop gossip, Home home) {
         this.host = host;
@@ -85,14 +87,15 @@ public final class Rejoiner {
 
     /// Why this node is no longer a member, and what to do; null while it is one.
     public @Nullable String outcast() {
-        return outcast;
+        Finding out = outcast;
+        return out == null ? null : out.line();
     }
 
     /// What separates other members from this node: one sentence, if anything does.
     ///
     /// @param others those that are [#apart]
-    public List<String> problems(Set<NodeRecord> others) {
-        String out = outcast;
+    public List<Finding> problems(Set<NodeRecord> others) {
+        Finding out = outcast;
         if (out != null) { // this alone explains why others refuse this node
             return List.of(out);
         }
@@ -102,11 +105,11 @@ public final class Rejoiner {
         List<String> apart = others.stream().map(NodeRecord::name).sorted().toList();
         int more = apart.size() - NAMED;
         return List.of(
-                String.join(", ", apart.subList(0, Math.min(NAMED, apart.size())))
-                        + (more > 0 ? ", " + more + " more" : "")
-                        + " and this node have incompatible cluster secrets; on the nodes that"
-                        + " should return, "
-                        + JOIN_ANEW);
+                ProblemCode.SECRET_MISMATCH.of(
+                        String.join(", ", apart.subList(0, Math.min(NAMED, apart.size())))
+                                + (more > 0 ? ", " + more + " more" : "")
+                                + " and this node have incompatible cluster secrets",
+                        "on the nodes that should return, " + JOIN_ANEW));
     }
 
     /// The members that follow another secret than this node. Neither accepts the other's.
@@ -243,9 +246,10 @@ public final class Rejoiner {
         // After a migration, the peer may be the one that is behind.
         if (isAlone() && gossip.pendingPeers().isEmpty()) {
             outcast =
-                    "a member rejects all of this node's secrets: the cluster secret was"
-                            + " rotated too many times while it was offline; "
-                            + JOIN_ANEW;
+                    ProblemCode.SECRET_OUTDATED.of(
+                            "a member rejects all of this node's secrets: the cluster secret was"
+                                    + " rotated too many times while it was offline",
+                            JOIN_ANEW);
         }
         throw unknown;
     }
@@ -266,12 +270,13 @@ public final class Rejoiner {
 
     private void refused(@Nullable JoinFailure reason) {
         if (reason == JoinFailure.EVICTED) {
-            outcast = "this node was evicted from the cluster; " + JOIN_ANEW;
+            outcast = ProblemCode.EVICTED.of("this node was evicted from the cluster", JOIN_ANEW);
         } else if (reason == JoinFailure.OUTDATED && gossip.pendingPeers().isEmpty()) {
             outcast =
-                    "the cluster rotated its secret and has no earlier record of this"
-                            + " node; "
-                            + JOIN_ANEW;
+                    ProblemCode.SECRET_OUTDATED.of(
+                            "the cluster rotated its secret and has no earlier record of this"
+                                    + " node",
+                            JOIN_ANEW);
         }
     }
 

@@ -15,9 +15,11 @@ import warren.agent.dns.DnsListeners;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.control.Finding;
 import warren.control.Step;
 import warren.net.IpAddress;
 
@@ -101,13 +103,20 @@ public final class Names implements AutoCloseable {
     }
 
     /// What keeps containers from resolving names, one sentence each.
-    public List<String> problems() {
-        List<String> all = new ArrayList<>(listeners.problems());
+    public List<Finding> problems() {
+        List<Finding> all = new ArrayList<>();
+        for (String cause : listeners.problems()) {
+            all.add(
+                    ProblemCode.DNS_FAILED.of(
+                            cause, "the agent retries; if it persists, restart the container"));
+        }
         int unnamed = gossip.unnamed();
         if (unnamed > 0) {
             all.add(
-                    unnamed
-                            + " container names of this node do not resolve on other nodes, because there are too many; use fewer or shorter names and aliases");
+                    ProblemCode.RECORD_FULL.of(
+                            unnamed
+                                    + " container names of this node do not resolve on other nodes, because there are too many",
+                            "use fewer or shorter names and aliases"));
         }
         return all;
     }

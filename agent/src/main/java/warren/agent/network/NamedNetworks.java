@@ -18,11 +18,13 @@ import warren.agent.engine.LocalNetwork;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.OverlayNetwork;
+import warren.control.Finding;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NodeRef;
@@ -128,7 +130,7 @@ public final class NamedNetworks implements NetworkApi {
     }
 
     /// For `status`.
-    public List<String> problems() {
+    public List<Finding> problems() {
         return Stream.concat(
                         replica.table().definitions().stream()
                                 .map(this::conflict)
@@ -169,25 +171,30 @@ public final class NamedNetworks implements NetworkApi {
                 overlay, replica.table(), gossip.view(), gossip.names(), attached.get(), local);
     }
 
-    private @Nullable String conflict(Definition network) {
+    private @Nullable Finding conflict(Definition network) {
         Definition owner = replica.table().conflict(network);
         if (owner == null) {
             return null;
         }
-        return "network %1$s is disabled because %2$s got %3$s first, and their containers are not isolated from each other; remove %1$s and create it again"
-                .formatted(network.name(), owner.name(), network.prefix(overlay));
+        return ProblemCode.NETWORK_CONFLICT.of(
+                "network %s is disabled because %s got %s first, and their containers are not isolated from each other"
+                        .formatted(network.name(), owner.name(), network.prefix(overlay)),
+                "remove " + network.name() + " and create it again");
     }
 
     private NetworkReport.Network describe(Definition network) {
-        String conflict = conflict(network);
+        Finding conflict = conflict(network);
         return describe(
                 network,
                 conflict != null ? conflict : docker.networkProblems().get(network.name()));
     }
 
-    private NetworkReport.Network describe(Definition network, @Nullable String problem) {
+    private NetworkReport.Network describe(Definition network, @Nullable Finding problem) {
         return new NetworkReport.Network(
-                network.name(), network.prefix(overlay).toString(), network.internal(), problem);
+                network.name(),
+                network.prefix(overlay).toString(),
+                network.internal(),
+                problem == null ? null : problem.line());
     }
 
     private NetworkReport report(List<NetworkReport.Network> networks) {

@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Instance;
+import warren.control.Finding;
 
 /// Detects that this machine's clock is behind an earlier time: that of the agent's last start, or
 /// of a start whose record other nodes hold, as after a restored backup.
@@ -50,16 +52,16 @@ final class ClockWatch {
     }
 
     /// One sentence for the user while the clock is behind, else null.
-    @Nullable String problem() {
+    @Nullable Finding problem() {
         long latest = latestSeconds;
         long behind = latest - host.instant().getEpochSecond();
         if (behind <= TOLERATED_SECONDS) {
             return null;
         }
-        return ("this machine's clock is %s behind this node's previous start at %s;"
-                        + " set the clock. Peers reject handshakes with old timestamps, so the"
-                        + " node generated a new WireGuard key")
-                .formatted(length(behind), Instant.ofEpochSecond(latest));
+        return ProblemCode.CLOCK_BEHIND.of(
+                "this machine's clock is %s behind this node's previous start at %s"
+                        .formatted(length(behind), Instant.ofEpochSecond(latest)),
+                "set the clock. Peers reject handshakes with old timestamps, so the node generated a new WireGuard key");
     }
 
     private static String length(long seconds) {

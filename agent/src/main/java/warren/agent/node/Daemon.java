@@ -19,6 +19,8 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.keys.KeyRotation;
 import warren.agent.loop.Loop;
 import warren.agent.migration.Migration;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -26,6 +28,7 @@ import warren.cluster.join.Invitation;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
@@ -67,10 +70,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     /// Why the node on disk does not run; null if it runs, or if there is none. Written under
     /// `lock`.
-    private volatile @Nullable String obstacle;
+    private volatile @Nullable Finding obstacle;
 
     /// What is wrong with the state directory, or missing from it.
-    private volatile @Nullable String stateProblem;
+    private volatile @Nullable Finding stateProblem;
 
     private final Loop keeper;
 
@@ -113,9 +116,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return nextLookNanos;
     }
 
-    private void noteState(@Nullable String problem) {
+    private void noteState(@Nullable Finding problem) {
         if (problem != null && !problem.equals(stateProblem)) {
-            LOG.log(Level.WARNING, "{0}", problem);
+            LOG.log(Level.WARNING, "{0}", problem.line());
         }
         stateProblem = problem;
     }
@@ -135,17 +138,24 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 noteState(look ? footprint.remains() : null);
             }
         } catch (IOException e) {
-            stumble(String.valueOf(e.getMessage()), e);
+            stumble(
+                    ProblemException.finding(
+                            e, ProblemCode.NODE_FAILED, "the agent retries automatically"),
+                    e);
         } catch (RuntimeException e) {
-            stumble("this is a bug: the node cannot start: " + e, e);
+            stumble(
+                    ProblemCode.NODE_FAILED.of(
+                            "this is a bug: the node cannot start: " + e,
+                            "report it with the agent's log"),
+                    e);
         } finally {
             lock.unlock();
         }
     }
 
-    private void stumble(String reason, Exception cause) {
+    private void stumble(Finding reason, Exception cause) {
         if (!reason.equals(obstacle)) {
-            LOG.log(Level.WARNING, "this node cannot run: " + reason, cause);
+            LOG.log(Level.WARNING, "this node cannot run: " + reason.line(), cause);
         }
         obstacle = reason;
     }
@@ -229,9 +239,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
                                         + " already",
                                 "`warren status` shows it"));
             }
-            String reason = obstacle;
+            Finding reason = obstacle;
             if (reason != null) {
-                throw new RefusedException(new Problem(reason, null));
+                throw new RefusedException(new Problem(reason.line(), null));
             }
             return make(making);
         } finally {
@@ -287,9 +297,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// @throws RefusedException if this machine is no node, or its node cannot run
     JoinedNode running() throws RefusedException {
         JoinedNode node = joined;
-        String reason = obstacle;
+        Finding reason = obstacle;
         if (node == null && reason != null) {
-            throw new RefusedException(new Problem(reason, null));
+            throw new RefusedException(new Problem(reason.line(), null));
         }
         if (node == null) {
             throw new RefusedException(
@@ -336,14 +346,16 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public Status status() {
-        String state = stateProblem;
-        List<String> problems = state == null ? List.of() : List.of(state);
-        String reason = obstacle;
+        Finding state = stateProblem;
+        List<Finding> problems = state == null ? List.of() : List.of(state);
+        Finding reason = obstacle;
         JoinedNode node = joined;
         if (node != null) {
             return node.status(problems);
         }
-        return reason == null ? Status.uninitialised(problems) : Status.failed(reason);
+        return reason == null
+                ? Status.uninitialised(List.of()).withFindings(problems)
+                : Status.failed(reason.line()).withFindings(List.of(reason));
     }
 
     @Override

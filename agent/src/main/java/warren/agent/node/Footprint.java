@@ -13,8 +13,10 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.Wish;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.Tunnel;
+import warren.control.Finding;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.route.Link;
@@ -36,7 +38,7 @@ final class Footprint {
 
     /// A description of what is left of a node although its records are missing; null if nothing
     /// is.
-    @Nullable String remains() throws IOException {
+    @Nullable Finding remains() throws IOException {
         String lost = null;
         if (files.hasRemains()) {
             lost = "the records of a node are missing in ";
@@ -45,10 +47,10 @@ final class Footprint {
         }
         return lost == null
                 ? null
-                : lost
-                        + config.stateDirectory()
-                        + "; restore it and the agent resumes automatically, or remove what is"
-                        + " left with `warren leave --force`";
+                : ProblemCode.STATE_MISSING.of(
+                        lost + config.stateDirectory(),
+                        "restore it and the agent resumes automatically, or remove what is"
+                                + " left with `warren leave --force`");
     }
 
     private boolean tunnelRuns() throws IOException {

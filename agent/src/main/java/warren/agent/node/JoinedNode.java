@@ -16,6 +16,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
+import warren.control.Finding;
 import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
@@ -50,7 +51,7 @@ final class JoinedNode implements AutoCloseable {
         return parts;
     }
 
-    Status status(List<String> first) {
+    Status status(List<Finding> first) {
         return health.status(first);
     }
 
@@ -174,9 +175,9 @@ final class JoinedNode implements AutoCloseable {
                             "stop them, or run `warren detach NAME` for those attached"
                                     + " manually, or leave with --force"));
         }
-        String unsavable = attached.isEmpty() ? null : parts.files.directory().mend();
+        Finding unsavable = attached.isEmpty() ? null : parts.files.directory().mend();
         if (unsavable != null) { // else it would fail with some of them detached
-            throw new RefusedException(new Problem(unsavable, null));
+            throw new RefusedException(new Problem(unsavable.line(), null));
         }
         parts.docker.leave(force);
         parts.cni.leave();

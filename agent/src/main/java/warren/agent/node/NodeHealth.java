@@ -8,11 +8,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import warren.agent.firewall.NftFeature;
+import warren.agent.problem.ProblemCode;
 import warren.agent.report.Connections;
 import warren.agent.report.Mistaken;
 import warren.agent.report.UnequalTrust;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.control.PeerCount;
 import warren.control.Status;
 
@@ -25,9 +27,11 @@ final class NodeHealth {
     }
 
     /// @param first problems to list before those of the node
-    Status status(List<String> first) {
-        List<String> problems = new ArrayList<>(first);
+    Status status(List<Finding> first) {
+        List<Finding> problems = new ArrayList<>(first);
         problems.addAll(parts.reconciler.problems()); // they may explain why peers do not answer
+        Stream.ofNullable(parts.filter.complaint(NodeAddress.inside(parts.node.cluster())))
+                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_FORWARDING, line)));
         problems.addAll(parts.report.formatProblems());
         Set<NodeRecord> apart = apart();
         Connections connections = parts.report.connections().without(apart);
@@ -39,19 +43,25 @@ final class NodeHealth {
         }
         if (!parts.reconciler.isReachable()) {
             problems.add(
-                    "this host has no address that other nodes can reach; add one, or run"
-                            + " `warren leave` and join with --endpoint HOST");
+                    ProblemCode.NO_ENDPOINT.of(
+                            "this host has no address that other nodes can reach",
+                            "add one, or run" + " `warren leave` and join with --endpoint HOST"));
         }
         String deafness = parts.gossip.deafness();
         if (parts.reconciler.problems().isEmpty() && deafness != null) {
-            problems.add("gossip does not listen on the node address: " + deafness);
+            problems.add(
+                    ProblemCode.GOSSIP_NOT_LISTENING.of(
+                            "gossip does not listen on the node address: " + deafness,
+                            "stop any program that uses its port"));
         }
         Stream.of(parts.clock.problem()).filter(Objects::nonNull).forEach(problems::add);
         problems.addAll(parts.report.shutToVxlan(parts.prober.shutToVxlan()));
         problems.addAll(UnequalTrust.sentences(parts.gossip.view()));
         Stream.of(parts.prober.relayProblem()).filter(Objects::nonNull).forEach(problems::add);
         if (parts.filter.missing().contains(NftFeature.MASQUERADE)) {
-            problems.add(NftFeature.MASQUERADE.absence());
+            problems.add(
+                    ProblemCode.NAT_UNAVAILABLE.of(
+                            NftFeature.MASQUERADE.absence(), "use a kernel that has it"));
         }
         problems.addAll(parts.names.problems());
         problems.addAll(parts.host.outdatedProcesses());
@@ -66,16 +76,22 @@ final class NodeHealth {
     }
 
     /// Why peers do not answer: what this machine itself does to their packets comes first.
-    private List<String> silence(Connections connections) {
+    private List<Finding> silence(Connections connections) {
         int port = parts.config.tunnelPort();
-        List<String> problems = new ArrayList<>();
-        Stream.of(
-                        parts.filter.obstruction(port),
-                        parts.filter.deafness(NodeAddress.nodes(parts.node.cluster().id())))
-                .filter(Objects::nonNull)
-                .forEach(problems::add);
-        problems.addAll(connections.problems(port));
+        List<Finding> problems = new ArrayList<>();
+        Stream.ofNullable(parts.filter.obstruction(port))
+                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_TUNNEL, line)));
+        Stream.ofNullable(parts.filter.deafness(NodeAddress.nodes(parts.node.cluster().id())))
+                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_GOSSIP, line)));
+        connections
+                .problems(port)
+                .forEach(line -> problems.add(split(ProblemCode.PEER_UNREACHABLE, line)));
         return problems;
+    }
+
+    private static Finding split(ProblemCode code, String line) {
+        String[] halves = line.split("; ", 2);
+        return code.of(halves[0], halves.length > 1 ? halves[1] : "run `warren doctor`");
     }
 
     private Set<NodeRecord> apart() {
@@ -86,11 +102,13 @@ final class NodeHealth {
         }
     }
 
-    private List<String> clones() {
+    private List<Finding> clones() {
         try {
             return Mistaken.cloned(parts.gossip.clones(), parts.gossip.view());
         } catch (IOException e) {
-            return List.of("gossip does not answer: " + e.getMessage());
+            return List.of(
+                    ProblemCode.AGENT_STALLED.of(
+                            "gossip does not answer: " + e.getMessage(), "restart the agent"));
         }
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
@@ -39,6 +40,7 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.net.IpAddress;
 
 /// The parts of a running node, and what one of them sets off in another. [JoinedNode] starts and
@@ -185,7 +187,10 @@ final class NodeParts {
                                 reconciler,
                                 names::find,
                                 names::check,
-                                clock::problem,
+                                () ->
+                                        Optional.ofNullable(clock.problem())
+                                                .map(Finding::line)
+                                                .orElse(null),
                                 back,
                                 report::peers));
     }

@@ -32,6 +32,7 @@ import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.KeyNotice;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
+import warren.control.Finding;
 import warren.net.DeviceState;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -90,7 +91,7 @@ public final class Prober implements PathSource {
     private final KeyNotices notices;
     private final boolean forwards;
     private volatile boolean busy;
-    private volatile @Nullable String relayProblem;
+    private volatile @Nullable Finding relayProblem;
 
     /// The next question's counter. It starts with the current time, so that it does not repeat
     /// after a restart.
@@ -182,7 +183,7 @@ public final class Prober implements PathSource {
     }
 
     /// Why this node does not forward for others although it should, in a sentence; or null.
-    public @Nullable String relayProblem() {
+    public @Nullable Finding relayProblem() {
         return relayProblem;
     }
 

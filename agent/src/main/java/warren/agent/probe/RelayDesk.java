@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.Probe;
+import warren.control.Finding;
 import warren.net.Endpoint;
 import warren.tunnel.relay.RelayOptions;
 
@@ -49,7 +51,7 @@ final class RelayDesk {
     private long checkNanos;
     private boolean running;
     private boolean ended;
-    private @Nullable String problem;
+    private @Nullable Finding problem;
 
     /// @param directory where the process looks for its file
     /// @param mbit the most to forward, in 10⁶ bits a second
@@ -132,20 +134,20 @@ final class RelayDesk {
     }
 
     private void fail(IOException e) {
-        String sentence =
-                "this node cannot relay for nodes behind NAT: "
-                        + e.getMessage()
-                        + "; free UDP "
-                        + RelayOptions.PORT
-                        + ", or set `relay = off` in its configuration";
-        if (!sentence.equals(problem)) {
+        Finding found =
+                ProblemCode.RELAY_FAILED.of(
+                        "this node cannot relay for nodes behind NAT: " + e.getMessage(),
+                        "free UDP "
+                                + RelayOptions.PORT
+                                + ", or set `relay = off` in its configuration");
+        if (!found.equals(problem)) {
             LOG.log(Level.WARNING, "relay is not running reason={0}", e.getMessage());
         }
-        problem = sentence;
+        problem = found;
     }
 
     /// What is wrong and what to do, or null.
-    @Nullable String problem() {
+    @Nullable Finding problem() {
         return problem;
     }
 

@@ -11,6 +11,7 @@ public enum ProblemCode {
     // This node
     AGENT_STALLED(Impact.OTHER),
     CLOCK_BEHIND(Impact.OTHER),
+    INTERFACE_IN_USE(Impact.TUNNEL),
     IPV6_DISABLED(Impact.TUNNEL),
     NODE_FAILED(Impact.TUNNEL),
     OUTDATED_PROCESS(Impact.ADVISORY),
@@ -18,6 +19,7 @@ public enum ProblemCode {
     TUNNEL_STARTING(Impact.TUNNEL),
 
     // State
+    STATE_DAMAGED(Impact.TUNNEL),
     STATE_MISSING(Impact.OTHER),
     STATE_UNWRITABLE(Impact.OTHER),
 
@@ -71,14 +73,19 @@ public enum ProblemCode {
     TRUST_MISMATCH(Impact.ADVISORY),
     UDP_BLOCKED(Impact.OTHER),
     VXLAN_BLOCKED(Impact.OTHER),
+    VXLAN_FAILED(Impact.OTHER),
 
     // Containers
     ADDRESS_CONFLICT(Impact.OTHER),
+    CNI_FILES_MISSING(Impact.OTHER),
     CONTAINER_DOWN(Impact.CONTAINERS),
     CONTAINER_FIREWALL(Impact.CONTAINERS),
     CONTAINER_MISSING(Impact.CONTAINERS),
     CONTAINER_UNREACHABLE(Impact.OTHER),
     DNS_FAILED(Impact.OTHER),
+    DOCKER_DOWN(Impact.OTHER),
+    DOCKER_NETWORK_FAILED(Impact.OTHER),
+    NETWORK_CONFLICT(Impact.OTHER),
     NETWORKS_ISOLATED(Impact.OTHER),
     ;
 

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
 
 /// Records which build a running tunnel or relay has, and so decides when to replace it. A process
 /// without a stamp comes from a release that wrote none. One thread, except for [#problem].
@@ -27,7 +29,7 @@ public final class BuildStamp {
     private final Instance instance;
     private boolean current;
     private long failedNanos;
-    private volatile @Nullable String problem;
+    private volatile @Nullable Finding problem;
 
     /// @param starter if it knows no build, no process is outdated
     public BuildStamp(String role, Path file, ProcessStarter starter, Instance instance) {
@@ -63,18 +65,18 @@ public final class BuildStamp {
     public void replacementFailed(IOException cause) {
         failedNanos = System.nanoTime();
         problem =
-                "the "
-                        + role
-                        + " still runs the previous build, because replacing it failed ("
-                        + cause.getMessage()
-                        + "); the agent retries every "
-                        + RETRY.toMinutes()
-                        + " minutes";
-        LOG.log(Level.WARNING, "{0}", problem);
+                ProblemCode.OUTDATED_PROCESS.of(
+                        "the "
+                                + role
+                                + " still runs the previous build, because replacing it failed ("
+                                + cause.getMessage()
+                                + ")",
+                        "the agent retries every " + RETRY.toMinutes() + " minutes");
+        LOG.log(Level.WARNING, "{0}", problem.line());
     }
 
     /// Why the process is still outdated; null if it is not.
-    public @Nullable String problem() {
+    public @Nullable Finding problem() {
         return problem;
     }
 

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
 import warren.tunnel.DetachedProcess;
 
 /// Starts a tunnel or relay: in its own unit if the agent runs in the packaged systemd service, and
@@ -31,12 +33,14 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
     }
 
     /// Null unless the installation was upgraded without restarting this agent.
-    public @Nullable String agentProblem() {
+    public @Nullable Finding agentProblem() {
         try {
             Path file = Path.of(launcher.getFirst()).resolveSibling("../build");
             return build().isEmpty() || Files.readString(file).strip().equals(build())
                     ? null
-                    : "another build of Warren has been installed since the agent started; restart the agent";
+                    : ProblemCode.OUTDATED_PROCESS.of(
+                            "another build of Warren has been installed since the agent started",
+                            "restart the agent");
         } catch (IOException _) {
             return null; // it is being replaced right now
         }

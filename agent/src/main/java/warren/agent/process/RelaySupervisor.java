@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.control.Finding;
 import warren.tunnel.DetachedProcess;
 import warren.tunnel.Standby;
 import warren.tunnel.relay.Relay;
@@ -110,7 +111,7 @@ public final class RelaySupervisor {
     }
 
     /// Why the relay is still outdated; null if it is not.
-    public @Nullable String problem() {
+    public @Nullable Finding problem() {
         return Files.exists(directory.resolve("members")) ? stamp.problem() : null;
     }
 }

@@ -27,6 +27,7 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.Finding;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -135,7 +136,7 @@ public final class Attachments {
         for (AddressPlan.Conflict conflict : reconciler.addressUse().conflicts()) {
             if (conflict.container().equals(name)) {
                 return reconciler.ask(
-                        () -> containers.titled(AddressUse.describe(conflict, members())));
+                        () -> AddressUse.describe(conflict, members(), containers::titled).line());
             }
         }
         return null;
@@ -297,8 +298,8 @@ public final class Attachments {
     }
 
     private String reason() {
-        List<String> now = reconciler.lastProblems();
-        return now.isEmpty() ? "" : " (" + now.getFirst() + ")";
+        List<Finding> now = reconciler.lastProblems();
+        return now.isEmpty() ? "" : " (" + now.getFirst().line() + ")";
     }
 
     private Container plugIn(Loop.Work<Container> plugging) throws IOException {

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import warren.agent.config.AgentConfig;
 import warren.agent.path.EndpointTrials;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.PeerPlan;
 import warren.agent.tunnel.PeerWish;
@@ -114,11 +116,10 @@ final class DeviceWriter {
             tunnel.apply(change);
         } catch (UapiException | NetlinkException e) {
             if (errno(e) == Errno.EADDRINUSE) {
-                throw new IOException(
-                        "another program uses UDP "
-                                + listenPort
-                                + "; stop it, or choose another port in "
-                                + AgentConfig.FILE,
+                throw new ProblemException(
+                        ProblemCode.TUNNEL_PORT_IN_USE.of(
+                                "another program uses UDP " + listenPort,
+                                "stop it, or choose another port in " + AgentConfig.FILE),
                         e);
             }
             throw e;

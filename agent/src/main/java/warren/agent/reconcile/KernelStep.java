@@ -27,9 +27,12 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.Wish;
 import warren.agent.member.Ownership;
 import warren.agent.path.Ways;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
+import warren.control.Finding;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -74,13 +77,23 @@ final class KernelStep {
         try {
             setGuard(snapshot);
         } catch (IOException e) {
+            Finding failure =
+                    ProblemException.finding(
+                            e, ProblemCode.RULESET_FAILED, "check that `nft` works");
             if (!filter.isGuarded()) {
                 for (Change change : KernelPlan.closed(snapshot)) {
                     kernel.apply(change);
                 }
-                throw new IOException("all overlay traffic is stopped: " + e.getMessage(), e);
+                throw new ProblemException(
+                        new Finding(
+                                failure.code(),
+                                "all overlay traffic is stopped: " + failure.cause(),
+                                failure.remedy(),
+                                failure.command(),
+                                null),
+                        e);
             }
-            throw e;
+            throw new ProblemException(failure, e);
         }
     }
 
@@ -93,7 +106,7 @@ final class KernelStep {
         setGuard(kernel.snapshot());
     }
 
-    void openFirewall(Snapshot snapshot, List<String> found) {
+    void openFirewall(Snapshot snapshot, List<Finding> found) {
         List<String> bridges = new HostNetwork(snapshot).otherBridges();
         try {
             filter.open(
@@ -101,9 +114,10 @@ final class KernelStep {
                             tunnel.interfaceName(), NodeNetwork.CONTAINER_LINKS, bridges));
         } catch (IOException e) {
             found.add(
-                    "this host's firewall may drop container traffic, and Warren cannot"
-                            + " add its rules; install iptables: "
-                            + e.getMessage());
+                    ProblemCode.IPTABLES_FAILED.of(
+                            "this host's firewall may drop container traffic, and Warren cannot add its rules: "
+                                    + e.getMessage(),
+                            "install iptables"));
         }
     }
 
@@ -147,7 +161,7 @@ final class KernelStep {
     /// Sets links, addresses and routes.
     ///
     /// @param link the index of the tunnel's interface
-    void apply(Ownership facts, Ways ways, int link, List<String> found) throws IOException {
+    void apply(Ownership facts, Ways ways, int link, List<Finding> found) throws IOException {
         Snapshot snapshot = kernel.snapshot();
         Link now = snapshot.link(link);
         if (now == null) {
@@ -174,7 +188,7 @@ final class KernelStep {
     /// Each container of Docker has an interface on one bridge, for the way to the outside.
     /// Docker's firewall drops what they send each other there, but not frames with a VLAN tag:
     /// containers of separate networks could meet.
-    private void isolate(Snapshot snapshot, List<String> found) {
+    private void isolate(Snapshot snapshot, List<Finding> found) {
         Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
         if (bridge == null || separate(parts.node().cluster()).here().isEmpty()) {
             return;
@@ -192,14 +206,14 @@ final class KernelStep {
 
     /// @return whether all went well
     @CanIgnoreReturnValue
-    boolean apply(List<Change> changes, List<String> found) {
+    boolean apply(List<Change> changes, List<Finding> found) {
         int before = found.size();
         for (Change change : changes) {
             try {
                 kernel.apply(change);
                 LOG.log(Level.DEBUG, "kernel changed change={0}", change);
             } catch (IOException e) {
-                found.add(String.valueOf(e.getMessage()));
+                found.add(ReconcileStatus.failure(e));
             }
         }
         return found.size() == before;

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
-import warren.agent.firewall.PacketFilter;
-import warren.net.IpPrefix;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.control.Finding;
 
 /// Collects reconciliation problems for `status` and logs changes. Written on the reconcile loop
 /// and read from any thread.
@@ -14,40 +16,44 @@ final class ReconcileStatus {
     private static final Logger LOG = System.getLogger(ReconcileStatus.class.getName());
 
     private final TunnelStep tunnel;
-    private final PacketFilter filter;
-    private final List<IpPrefix> overlay;
-    private volatile List<String> problems = List.of();
 
-    ReconcileStatus(TunnelStep tunnel, PacketFilter filter, List<IpPrefix> overlay) {
+    private volatile List<Finding> problems = List.of();
+
+    ReconcileStatus(TunnelStep tunnel) {
         this.tunnel = tunnel;
-        this.filter = filter;
-        this.overlay = overlay;
+    }
+
+    static Finding failure(IOException e) {
+        return ProblemException.finding(
+                e,
+                ProblemCode.RECONCILE_FAILED,
+                "the agent retries; if it persists, see `journalctl -u warren`");
     }
 
     /// What the last pass could not get done.
-    List<String> lastProblems() {
+    List<Finding> lastProblems() {
         return problems;
     }
 
     /// What the agent cannot get done now, one sentence each.
-    List<String> problems() {
-        List<String> now = new ArrayList<>(problems);
+    List<Finding> problems() {
+        List<Finding> now = new ArrayList<>(problems);
         if (now.isEmpty() && tunnel.isStarting()) {
-            now.add("the tunnel is starting, and traffic waits for it");
+            now.add(
+                    ProblemCode.TUNNEL_STARTING.of(
+                            "the tunnel is starting, and traffic waits for it",
+                            "wait a few seconds"));
         }
-        String complaint = filter.complaint(overlay);
-        if (complaint != null) {
-            now.add(complaint);
-        }
+
         return now;
     }
 
-    void report(List<String> found) {
-        List<String> before = problems;
+    void report(List<Finding> found) {
+        List<Finding> before = problems;
         problems = List.copyOf(found);
-        for (String problem : found) {
+        for (Finding problem : found) {
             if (!before.contains(problem)) {
-                LOG.log(Level.WARNING, "problem detected: {0}", problem);
+                LOG.log(Level.WARNING, "problem detected: {0}", problem.line());
             }
         }
         if (found.isEmpty() && !before.isEmpty()) {

@@ -32,13 +32,14 @@ import warren.agent.path.PathNews;
 import warren.agent.path.Paths;
 import warren.agent.path.Ways;
 import warren.agent.probe.Prober;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
@@ -117,8 +118,7 @@ public final class Reconciler {
         this.attached = List.copyOf(containers.all());
         this.publisher = new RecordPublisher(parts, gossip, vxlan);
         this.selector = new PathSelector(paths, parts.prober(), containers);
-        this.status =
-                new ReconcileStatus(tunnel, filter, NodeAddress.inside(parts.node().cluster()));
+        this.status = new ReconcileStatus(tunnel);
     }
 
     public void start() {
@@ -137,12 +137,12 @@ public final class Reconciler {
     }
 
     /// What the last pass could not get done.
-    List<String> lastProblems() {
+    List<Finding> lastProblems() {
         return status.lastProblems();
     }
 
     /// What the agent cannot get done now, one sentence each.
-    public List<String> problems() {
+    public List<Finding> problems() {
         return status.problems();
     }
 
@@ -262,14 +262,17 @@ public final class Reconciler {
 
     /// One pass; whether everything is as it should be now.
     private boolean pass(long nowNanos) {
-        List<String> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         try {
             reconcile(nowNanos, found);
         } catch (IOException e) {
-            found.add(String.valueOf(e.getMessage()));
+            found.add(ReconcileStatus.failure(e));
         } catch (RuntimeException e) { // the next pass begins anew; until then it must be seen
             LOG.log(Level.ERROR, "pass failed", e);
-            found.add("this is a bug: reconciliation failed with " + e);
+            found.add(
+                    ProblemCode.RECONCILE_FAILED.of(
+                            "this is a bug: reconciliation failed with " + e,
+                            "report it with the agent's log"));
         }
         attached = List.copyOf(containers.all());
         parts.names().update(attached, containers.hostAddress());
@@ -280,10 +283,12 @@ public final class Reconciler {
         return found.isEmpty();
     }
 
-    private void reconcile(long nowNanos, List<String> found) throws IOException {
+    private void reconcile(long nowNanos, List<Finding> found) throws IOException {
         Snapshot before = kernel.snapshot();
         Ownership facts = secure(before, nowNanos);
-        Stream.ofNullable(filter.rejection()).forEach(found::add);
+        Stream.ofNullable(filter.rejection())
+                .map(cause -> ProblemCode.RULESET_OUTDATED.of(cause, "check that `nft` works"))
+                .forEach(found::add);
         network.openFirewall(before, found);
         if (!containers.all().isEmpty()) {
             // The links that the guard knows of.
@@ -321,20 +326,21 @@ public final class Reconciler {
         network.setGuard();
     }
 
-    private void settle(long nowNanos, List<String> found) throws IOException {
+    private void settle(long nowNanos, List<Finding> found) throws IOException {
         List<Member> members = gossip.view().members();
         List<AddressPlan.Conflict> conflicts = containers.settle(members, nowNanos);
         Set<String> losers = new HashSet<>();
         for (AddressPlan.Conflict conflict : conflicts) {
             losers.add(conflict.container());
-            found.add(containers.titled(AddressUse.describe(conflict, members)));
+            found.add(AddressUse.describe(conflict, members, containers::titled));
         }
         for (IpAddress address : containers.unpublished()) {
             found.add(
-                    "address "
-                            + address
-                            + " does not fit this node's record, so no other node reaches it;"
-                            + " detach some containers");
+                    ProblemCode.RECORD_FULL.of(
+                            "address "
+                                    + address
+                                    + " does not fit this node's record, so no other node reaches it",
+                            "detach some containers"));
         }
         network.isolate(losers);
         use = new AddressUse(containers.allocations(), containers.hostAddress(), conflicts);

@@ -10,6 +10,8 @@ import warren.agent.kernel.Change;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.Tunnel;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
@@ -38,11 +40,11 @@ final class TunnelLink {
                 && !Snapshot.isOurs(before)
                 && !tunnel.isStarting()
                 && !holdsOurKey(privateKey)) {
-            throw new IOException(
-                    "interface "
-                            + before.name()
-                            + " already exists and is not Warren's; remove it, or restart the agent"
-                            + " to use another name");
+            throw new ProblemException(
+                    ProblemCode.INTERFACE_IN_USE.of(
+                            "interface " + before.name() + " already exists and is not Warren's",
+                            "remove it, or restart the agent to use another name"),
+                    null);
         }
     }
 

@@ -22,6 +22,7 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
+import warren.control.Finding;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
 import warren.net.IpPrefix;
@@ -138,7 +139,7 @@ public final class TunnelStep {
     }
 
     /// Keys that several members announce, in sentences. Called from any thread.
-    public List<String> disputes() {
+    public List<Finding> disputes() {
         return owners.problems();
     }
 

@@ -20,11 +20,13 @@ import warren.agent.kernel.VxlanPeer;
 import warren.agent.member.Ownership;
 import warren.agent.path.Paths;
 import warren.agent.path.SharedSubnets;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
 import warren.linux.route.Link;
@@ -36,6 +38,8 @@ import warren.net.IpPrefix;
 final class VxlanStep {
     /// A failure changes links, which causes the next pass at once.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final String NEEDS_KERNEL =
+            "use a kernel that supports it, or stop trusting the subnets";
 
     private final Kernel kernel;
     private final PacketFilter filter;
@@ -54,7 +58,7 @@ final class VxlanStep {
     /// When to try again to create the device, and why it failed; null if it did not.
     private long retryNanos;
 
-    private @Nullable String failure;
+    private @Nullable Finding failure;
 
     VxlanStep(
             Kernel kernel,
@@ -129,7 +133,7 @@ final class VxlanStep {
     /// subnet, so that others do not send to it by VXLAN.
     ///
     /// @return whether [#near] has changed
-    boolean prepare(Snapshot snapshot, long nowNanos, List<String> found) {
+    boolean prepare(Snapshot snapshot, long nowNanos, List<Finding> found) {
         if (near.isEmpty()) {
             return false;
         }
@@ -138,7 +142,7 @@ final class VxlanStep {
             retryNanos = nowNanos + RETRY_NANOS;
         }
         if (failure != null) {
-            found.add("trusted subnets are not used: " + failure);
+            found.add(failure);
             trust(List.of(), nowNanos);
             near = List.of();
         }
@@ -148,9 +152,9 @@ final class VxlanStep {
     }
 
     /// Returns why it failed, or null.
-    private @Nullable String create(Snapshot snapshot) {
+    private @Nullable Finding create(Snapshot snapshot) {
         if (filter.missing().contains(NftFeature.FIB)) {
-            return NftFeature.FIB.absence();
+            return unused(NftFeature.FIB.absence(), NEEDS_KERNEL);
         }
         try {
             VxlanDevice.ensure(
@@ -158,11 +162,17 @@ final class VxlanStep {
             return null;
         } catch (NetlinkException e) {
             return e.errno() == Errno.EADDRINUSE
-                    ? "another program uses UDP port " + VxlanDevice.PORT + "; stop it"
-                    : "cannot create a VXLAN interface: " + Errno.describe(e.errno());
+                    ? unused("another program uses UDP port " + VxlanDevice.PORT, "stop it")
+                    : unused(
+                            "cannot create a VXLAN interface: " + Errno.describe(e.errno()),
+                            NEEDS_KERNEL);
         } catch (IOException e) {
-            return "cannot create a VXLAN interface: " + e.getMessage();
+            return unused("cannot create a VXLAN interface: " + e.getMessage(), NEEDS_KERNEL);
         }
+    }
+
+    private static Finding unused(String cause, String remedy) {
+        return ProblemCode.VXLAN_FAILED.of("trusted subnets are not used: " + cause, remedy);
     }
 
     /// The device, or null if no peer needs it.

@@ -20,6 +20,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.Ownership;
 import warren.agent.member.SecretRotator;
 import warren.agent.member.Standing;
+import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.store.SavedNode;
@@ -33,6 +34,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.ContainerStatus;
+import warren.control.Finding;
 import warren.control.KeyStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
@@ -82,44 +84,45 @@ public final class StatusReport {
                 address(own));
     }
 
-    public Status status(List<String> problems, PeerCount peers, KeyStatus key) {
+    public Status status(List<Finding> problems, PeerCount peers, KeyStatus key) {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());
         NodeRecord own = gossip.view().own();
         NodeContent content = own.content();
         return new Status(
-                Status.State.JOINED,
-                node.cluster().id().toString(),
-                node.cluster().network().toString(),
-                new NodeStatus(
-                        own.name(),
-                        own.id().toString(),
-                        address(own),
-                        content.wireguardKey().toBase64(),
-                        host.tunnel().kind(),
-                        texts(ownership.blocks(own)),
-                        content.endpoints().stream().map(Object::toString).toList(),
-                        NodeRecord.currentVersion(),
-                        VersionReport.capabilities(own)),
-                containers(),
-                problems,
-                secret(),
-                peers,
-                unencrypted(),
-                VersionReport.count(ownership.others()),
-                key);
+                        Status.State.JOINED,
+                        node.cluster().id().toString(),
+                        node.cluster().network().toString(),
+                        new NodeStatus(
+                                own.name(),
+                                own.id().toString(),
+                                address(own),
+                                content.wireguardKey().toBase64(),
+                                host.tunnel().kind(),
+                                texts(ownership.blocks(own)),
+                                content.endpoints().stream().map(Object::toString).toList(),
+                                NodeRecord.currentVersion(),
+                                VersionReport.capabilities(own)),
+                        containers(),
+                        List.of(),
+                        secret(),
+                        peers,
+                        unencrypted(),
+                        VersionReport.count(ownership.others()),
+                        key)
+                .withFindings(problems);
     }
 
     /// Input that this node cannot read, and content that its own record has no room for.
-    public List<String> formatProblems() {
-        List<String> problems =
+    public List<Finding> formatProblems() {
+        List<Finding> problems =
                 new ArrayList<>(VersionReport.problems(unreadable(), gossip.view()));
         List<String> omitted = gossip.omissions();
         if (!omitted.isEmpty()) {
             problems.add(
-                    "this node's record is full, so peers do not learn its "
-                            + String.join(", ", omitted)
-                            + "; "
-                            + RecordBudget.REMEDY);
+                    ProblemCode.RECORD_FULL.of(
+                            "this node's record is full, so peers do not learn its "
+                                    + String.join(", ", omitted),
+                            RecordBudget.REMEDY));
         }
         return problems;
     }
@@ -133,7 +136,7 @@ public final class StatusReport {
     }
 
     /// @param shut peers on trusted subnets that VXLAN does not reach
-    public List<String> shutToVxlan(Set<NodeId> shut) {
+    public List<Finding> shutToVxlan(Set<NodeId> shut) {
         String names =
                 gossip.view().members().stream()
                         .filter(member -> member.state() == MemberState.ALIVE)
@@ -144,10 +147,11 @@ public final class StatusReport {
         return names.isEmpty()
                 ? List.of()
                 : List.of(
-                        "UDP 4789 to "
-                                + names
-                                + " is blocked, so traffic uses WireGuard although the LAN is trusted;"
-                                + " open the port there");
+                        ProblemCode.VXLAN_BLOCKED.of(
+                                "UDP 4789 to "
+                                        + names
+                                        + " is blocked, so traffic uses WireGuard although the LAN is trusted",
+                                "open the port there"));
     }
 
     private List<String> unencrypted() {
@@ -270,7 +274,7 @@ public final class StatusReport {
                 VersionReport.capabilities(record),
                 unreadable.stream()
                         .filter(input -> input.sender().equals(record.id()))
-                        .map(input -> VersionReport.describe(input, gossip.view()))
+                        .map(input -> VersionReport.describe(input, gossip.view()).line())
                         .toList());
     }
 

@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import warren.agent.member.MembersView;
 import warren.agent.path.SharedSubnets;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeContent;
+import warren.control.Finding;
 import warren.net.IpPrefix;
 
 /// Finds nodes that meant to trust the same LAN as this one, and wrote another subnet. Pure.
@@ -34,7 +36,7 @@ public final class UnequalTrust {
 
     /// One sentence for each two subnets that share addresses, and with them the nodes of the
     /// second. Nodes that share a subnet all the same are left out.
-    public static List<String> sentences(MembersView view) {
+    public static List<Finding> sentences(MembersView view) {
         List<IpPrefix> own = view.own().content().trusted();
         Map<String, List<String>> nodes = new TreeMap<>();
         for (Member member : view.members()) {
@@ -62,11 +64,12 @@ public final class UnequalTrust {
         return nodes.entrySet().stream()
                 .map(
                         entry ->
-                                entry.getKey()
-                                        + " by "
-                                        + String.join(", ", entry.getValue())
-                                        + ": that traffic stays encrypted; trust the same subnet on all nodes"
-                                        + " of the LAN")
+                                ProblemCode.TRUST_MISMATCH.of(
+                                        entry.getKey()
+                                                + " by "
+                                                + String.join(", ", entry.getValue())
+                                                + ": that traffic stays encrypted",
+                                        "trust the same subnet on all nodes of the LAN"))
                 .toList();
     }
 }

@@ -10,10 +10,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import warren.agent.member.MembersView;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.gossip.Unreadable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.control.VersionCount;
 
 /// Describes the releases in a cluster, and input that this release cannot read.
@@ -45,24 +47,28 @@ final class VersionReport {
                 .toList();
     }
 
-    static List<String> problems(List<Unreadable> inputs, MembersView view) {
-        List<String> problems = new ArrayList<>();
+    static List<Finding> problems(List<Unreadable> inputs, MembersView view) {
+        List<Finding> problems = new ArrayList<>();
         inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, view)));
         if (inputs.size() > MAX_LISTED) {
-            problems.add("peers send more that this node cannot read; `warren peers` lists all");
+            problems.add(
+                    ProblemCode.VERSION_MISMATCH.of(
+                            "peers send more that this node cannot read",
+                            "`warren peers` lists all"));
         }
         return problems;
     }
 
-    static String describe(Unreadable input, MembersView view) {
+    static Finding describe(Unreadable input, MembersView view) {
         String author = name(input.author(), view);
         String what =
                 switch (input.kind()) {
                     case DATAGRAM -> "gossip datagrams";
                     case RECORD -> "the node record of " + author;
                 };
-        return "cannot read %s sent by %s; compare `warren --version` here and on %s, and upgrade the older one"
-                .formatted(what, name(input.sender(), view), author);
+        return ProblemCode.VERSION_MISMATCH.of(
+                "cannot read " + what + " sent by " + name(input.sender(), view),
+                "compare `warren --version` here and on " + author + ", and upgrade the older one");
     }
 
     private static String name(NodeId id, MembersView view) {

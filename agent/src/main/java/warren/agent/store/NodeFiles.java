@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -30,6 +32,7 @@ import warren.cluster.store.NewerFormatException;
 import warren.cluster.store.PendingPeer;
 import warren.cluster.store.PendingPeersFile;
 import warren.cluster.store.StateFiles;
+import warren.control.Finding;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
@@ -126,7 +129,8 @@ public final class NodeFiles {
             }
         }
         if (own == null) {
-            throw new IOException(problem(RECORDS, "this node's own record is not in it"));
+            throw new ProblemException(
+                    problem(RECORDS, "this node's own record is not in it"), null);
         }
         return new SavedNode(
                 identity,
@@ -371,7 +375,7 @@ public final class NodeFiles {
     private byte[] required(String name) throws IOException {
         byte[] file = directory.read(name);
         if (file == null) {
-            throw new IOException(problem(name, "it is missing"));
+            throw new ProblemException(problem(name, "it is missing"), null);
         }
         return file;
     }
@@ -380,17 +384,15 @@ public final class NodeFiles {
         try {
             return parser.parse(file);
         } catch (IllegalArgumentException e) {
-            throw new IOException(problem(name, e.getMessage()), e);
+            throw new ProblemException(problem(name, e.getMessage()), e);
         }
     }
 
-    private String problem(String name, @Nullable String what) {
-        return "cannot use "
-                + directory.path(name)
-                + ": "
-                + what
-                + "; restore it and the agent resumes automatically, or reset this node"
-                + " with `warren leave --force`";
+    private Finding problem(String name, @Nullable String what) {
+        return ProblemCode.STATE_DAMAGED.of(
+                "cannot use " + directory.path(name) + ": " + what,
+                "restore it and the agent resumes automatically, or reset this node"
+                        + " with `warren leave --force`");
     }
 
     public static PrivateKey tunnelKey(byte[] file) {

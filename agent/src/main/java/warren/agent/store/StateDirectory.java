@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
 
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads
 /// write the same file: each file has one owner.
@@ -171,7 +173,7 @@ public final class StateDirectory {
     /// Restores files that were removed, and checks that files can be written.
     ///
     /// @return what is wrong and what to do; null if all is well
-    public @Nullable String mend() {
+    public @Nullable Finding mend() {
         lock.lock();
         try {
             for (Map.Entry<String, byte[]> file : kept.entrySet()) {
@@ -188,12 +190,14 @@ public final class StateDirectory {
             return null;
         } catch (IOException e) {
             failing = true;
-            return "the state of this node cannot be saved in "
-                    + directory
-                    + " ("
-                    + reason(e)
-                    + "); free space there or make it writable. Until then, do not restart"
-                    + " the agent; new containers cannot be attached";
+            return ProblemCode.STATE_UNWRITABLE.of(
+                    "the state of this node cannot be saved in "
+                            + directory
+                            + " ("
+                            + reason(e)
+                            + ")",
+                    "free space there or make it writable. Until then, do not restart"
+                            + " the agent; new containers cannot be attached");
         } finally {
             lock.unlock();
         }

@@ -10,9 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.Finding;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PublicKey;
@@ -41,7 +43,7 @@ public final class KeyOwners {
     /// The peers that an earlier agent left in the tunnel.
     private List<PeerState> inherited = List.of();
     private Map<PublicKey, List<Member>> contested = Map.of();
-    private volatile List<String> problems = List.of();
+    private volatile List<Finding> problems = List.of();
 
     public KeyOwners(NodeFiles files) throws IOException {
         this.files = files;
@@ -160,12 +162,12 @@ public final class KeyOwners {
     }
 
     /// Keys that several members announce, in sentences for `status`. Called from any thread.
-    public List<String> problems() {
+    public List<Finding> problems() {
         return problems;
     }
 
     private void report(List<Member> impostors) {
-        List<String> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         impostors.forEach(each -> found.add(accusation(each, "this node")));
         contested.forEach(
                 (key, claimants) -> {
@@ -182,26 +184,23 @@ public final class KeyOwners {
                 });
         found.stream()
                 .filter(problem -> !problems.contains(problem))
-                .forEach(problem -> LOG.log(Level.WARNING, "key disputed: {0}", problem));
+                .forEach(problem -> LOG.log(Level.WARNING, "key disputed: {0}", problem.line()));
         problems = List.copyOf(found);
     }
 
-    private static String accusation(Member impostor, String owner) {
-        return "node "
-                + name(impostor)
-                + " announces the WireGuard key of "
-                + owner
-                + "; run `warren evict "
-                + impostor.id()
-                + "`";
+    private static Finding accusation(Member impostor, String owner) {
+        return ProblemCode.KEY_DISPUTED.of(
+                "node " + name(impostor) + " announces the WireGuard key of " + owner,
+                "run `warren evict " + impostor.id() + "`");
     }
 
-    private static String open(List<Member> claimants) {
-        return "nodes "
-                + String.join(", ", claimants.stream().map(KeyOwners::name).toList())
-                + " announce the same WireGuard key, and no handshake has identified"
-                + " its owner yet; run `warren status` on the owner and evict the nodes"
-                + " it reports";
+    private static Finding open(List<Member> claimants) {
+        return ProblemCode.KEY_DISPUTED.of(
+                "nodes "
+                        + String.join(", ", claimants.stream().map(KeyOwners::name).toList())
+                        + " announce the same WireGuard key, and no handshake has identified"
+                        + " its owner yet",
+                "run `warren status` on the owner and evict the nodes" + " it reports");
     }
 
     private static String name(Member member) {

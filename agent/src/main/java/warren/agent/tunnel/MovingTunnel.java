@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
+import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
@@ -64,7 +65,7 @@ public final class MovingTunnel implements Tunnel {
     }
 
     @Override
-    public @Nullable String replacementProblem() {
+    public @Nullable Finding replacementProblem() {
         return chosen.replacementProblem();
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.process.BuildStamp;
 import warren.agent.process.ProcessStarter;
+import warren.control.Finding;
 import warren.tunnel.DetachedProcess;
 import warren.tunnel.Standby;
 import warren.tunnel.TunnelStarter;
@@ -60,7 +61,7 @@ final class TunnelSupervisor {
         return standby != null;
     }
 
-    @Nullable String problem() {
+    @Nullable Finding problem() {
         return stamp.problem();
     }
 

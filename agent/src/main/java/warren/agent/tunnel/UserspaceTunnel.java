@@ -14,6 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.process.BuildStamp;
 import warren.agent.process.ProcessStarter;
+import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
@@ -97,7 +98,7 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     @Override
-    public @Nullable String replacementProblem() {
+    public @Nullable Finding replacementProblem() {
         return supervisor.problem();
     }
 

@@ -15,6 +15,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
+import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
@@ -49,7 +50,10 @@ final class Doctor {
                 step(
                         here,
                         "agent",
-                        parts.reconciler().problems().stream().findFirst().orElse(null),
+                        parts.reconciler().problems().stream()
+                                .map(Finding::line)
+                                .findFirst()
+                                .orElse(null),
                         "links, routes and peers are in place; WireGuard: "
                                 + parts.host().tunnel().kind()));
         try (Kernel kernel = parts.host().openKernel()) {

@@ -16,6 +16,7 @@ import warren.agent.reconcile.TunnelStep;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
+import warren.control.Finding;
 import warren.control.PathSide;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
@@ -93,6 +94,7 @@ final class Lookout {
     /// That a container is isolated matters to that container alone.
     private List<String> problems(@Nullable String forwarding) {
         return parts.reconciler().problems().stream()
+                .map(Finding::line)
                 .filter(problem -> !problem.startsWith("container "))
                 .filter(problem -> !problem.equals(forwarding))
                 .toList();

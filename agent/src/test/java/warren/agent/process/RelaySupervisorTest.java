@@ -59,7 +59,7 @@ class RelaySupervisorTest {
             assertEquals('\n', old.getInputStream().read());
             RelaySupervisor broken = supervisor("echo no runtime");
             Eventually.holds("it gives up", () -> broken.ensure() && broken.problem() != null);
-            assertTrue(broken.problem().contains("no runtime"));
+            assertTrue(broken.problem().line().contains("no runtime"));
             assertTrue(old.isAlive());
 
             RelaySupervisor working =

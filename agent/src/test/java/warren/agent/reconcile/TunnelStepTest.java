@@ -151,7 +151,10 @@ class TunnelStepTest {
         assertTrue(pass(0, impostor, owner).contains(IpPrefix.of(impostor.address())));
         assertTrue(step.isUndecided());
         assertTrue(
-                step.disputes().getFirst().contains("no handshake has identified its owner yet"));
+                step.disputes()
+                        .getFirst()
+                        .line()
+                        .contains("no handshake has identified its owner yet"));
         long second = KeyOwners.TURN_NANOS;
         assertTrue(pass(second, impostor, owner).contains(IpPrefix.of(owner.address())));
 
@@ -160,7 +163,7 @@ class TunnelStepTest {
         pass(second + 1, impostor, owner);
         assertTrue(pass(9 * second, impostor, owner).contains(IpPrefix.of(owner.address())));
         assertFalse(step.isUndecided());
-        String problem = step.disputes().getFirst();
+        String problem = step.disputes().getFirst().line();
         assertTrue(problem.endsWith("`warren evict " + impostor.id() + "`"), problem);
 
         tunnel.remove(); // the machine starts anew
@@ -205,7 +208,7 @@ class TunnelStepTest {
     void whoAnnouncesThisNodesKeyIsNoPeerAndIsNamed() throws IOException {
         Member impostor = member(new X25519().publicKey(new PrivateKey(key(1))));
         assertEquals(List.of(), wishes(impostor));
-        String problem = step.disputes().getFirst();
+        String problem = step.disputes().getFirst().line();
         assertTrue(problem.contains("announces the WireGuard key of this node"), problem);
     }
 

@@ -19,6 +19,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.control.AddressOwner;
 import warren.control.AddressReport;
+import warren.control.Finding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -105,7 +106,7 @@ class AddressTableTest {
                 List.of(
                         "2 nodes are called self: %s, %s; refer to them by ID"
                                 .formatted(self.id(), twin.id())),
-                Mistaken.doubled(view));
+                Mistaken.doubled(view).stream().map(Finding::line).toList());
         assertEquals(2, Mistaken.cloned(List.of(self.id(), dead.id()), view).size());
     }
 

@@ -14,6 +14,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
 import warren.net.IpPrefix;
 
 class UnequalTrustTest {
@@ -38,7 +39,7 @@ class UnequalTrustTest {
     }
 
     private static List<String> sentences(NodeRecord own, NodeRecord... others) {
-        return UnequalTrust.sentences(view(own, others));
+        return UnequalTrust.sentences(view(own, others)).stream().map(Finding::line).toList();
     }
 
     private static MembersView view(NodeRecord own, NodeRecord... others) {

@@ -81,7 +81,7 @@ class StateDirectoryTest {
         Files.delete(state.path("identity"));
         Files.delete(directory);
         Files.createFile(directory); // stops root too, unlike a read-only directory
-        String problem = String.valueOf(state.mend());
+        String problem = state.mend().line();
         assertTrue(problem.contains(directory.toString()), problem);
         Files.delete(directory);
         assertNull(state.mend());

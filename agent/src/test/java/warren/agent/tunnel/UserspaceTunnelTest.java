@@ -139,7 +139,7 @@ class UserspaceTunnelTest extends TunnelContract {
             Eventually.holds(
                     "it gives up",
                     () -> broken.ensure() == Tunnel.Found.RUNNING && !broken.isReplacing());
-            assertTrue(broken.replacementProblem().contains("exited with code 1"));
+            assertTrue(broken.replacementProblem().line().contains("exited with code 1"));
 
             UserspaceTunnel next = ofBuild("c", script().toString());
             assertEquals(Tunnel.Found.RUNNING, next.ensure());
