@@ -68,7 +68,7 @@ class JsonTest {
                         + "\"evicted\":[{\"name\":\"x\",\"id\":\"01\"}],\"schedule\":null},"
                         + "\"peers\":{\"total\":9,\"connected\":7,\"idle\":1},"
                         + "\"unencrypted\":[\"b\"],"
-                        + "\"peerVersions\":[],\"findings\":[]}",
+                        + "\"peerVersions\":[],\"key\":null,\"findings\":[]}",
                 status.jsonText());
     }
 

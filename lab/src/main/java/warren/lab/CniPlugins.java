@@ -2,7 +2,7 @@
 package warren.lab;
 
 /// The directories where container engines look for plugins for networks.
-final class CniPlugins {
+public final class CniPlugins {
     private static final String OWN =
             """
             for place in /opt /usr/lib/cni /usr/libexec/cni /usr/local; do
@@ -17,7 +17,7 @@ final class CniPlugins {
     private CniPlugins() {}
 
     /// Gives a machine its own, with the host's plugins in them. It may add others.
-    static void own(Machine machine) {
+    public static void own(Machine machine) {
         machine.sh(OWN);
     }
 }

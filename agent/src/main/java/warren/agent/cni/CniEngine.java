@@ -3,11 +3,15 @@ package warren.agent.cni;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.Launcher;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.CniSetup;
+import warren.control.Finding;
 
 /// This machine's runtimes that use CNI, once a user has enabled them. Thread-safe.
 public final class CniEngine {
@@ -22,6 +26,28 @@ public final class CniEngine {
 
     public CniNetwork network() {
         return network;
+    }
+
+    public List<Finding> problems() {
+        try {
+            if (!files.isCniEnabled()) {
+                return List.of();
+            }
+        } catch (IOException _) { // the state directory has its own check
+            return List.of();
+        }
+        String missing =
+                installation.missing().stream()
+                        .map(Path::toString)
+                        .collect(Collectors.joining(" and "));
+        return missing.isEmpty()
+                ? List.of()
+                : List.of(
+                        ProblemCode.CNI_FILES_MISSING
+                                .of(
+                                        "CNI is enabled, but runtimes cannot find " + missing,
+                                        "install the files again")
+                                .withCommand("warren cni enable"));
     }
 
     public CniSetup enable() throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -81,6 +82,23 @@ final class CniInstallation {
         }
         configure(present);
         return new CniSetup(NAME, "/" + CONFIGURATION, missing);
+    }
+
+    /// The files that runtimes need and that no longer exist. The configuration may be renamed,
+    /// which is how runtimes order networks.
+    List<Path> missing() {
+        List<Path> missing = new ArrayList<>();
+        Path configuration = root.resolve(CONFIGURATION);
+        String[] names = configuration.resolveSibling("").toFile().list();
+        if (names == null
+                || Stream.of(names).noneMatch(name -> name.endsWith(NAME + ".conflist"))) {
+            missing.add(configuration);
+        }
+        Path plugin = root.resolve(DIRECTORIES.getFirst()).resolve(NAME);
+        if (!Files.exists(plugin)) {
+            missing.add(plugin);
+        }
+        return missing;
     }
 
     private static void link(Path directory, Path launcher) throws IOException {

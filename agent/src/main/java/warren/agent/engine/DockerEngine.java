@@ -23,6 +23,7 @@ import warren.agent.api.JsonServer;
 import warren.agent.host.Host;
 import warren.agent.loop.Loop;
 import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
@@ -141,6 +142,16 @@ public final class DockerEngine implements AutoCloseable {
     /// By network name. Empty unless Docker is enabled.
     public Map<String, Finding> networkProblems() {
         return watching == null ? Map.of() : networks.problems();
+    }
+
+    public List<Finding> problems() {
+        Watching now = watching;
+        return now != null && now.watch.isDockerStopped()
+                ? List.of(
+                        ProblemCode.DOCKER_DOWN.of(
+                                "Docker is enabled on this node, but is not running",
+                                "start Docker"))
+                : List.of();
     }
 
     private void tell(Consumer<DockerWatch> message) {

@@ -41,6 +41,7 @@ final class DockerSubscription implements Closeable {
     private String lastFailure = "";
     private volatile DockerApi.@Nullable Events stream;
     private volatile boolean closed;
+    private volatile boolean stopped;
 
     DockerSubscription(
             DockerApi docker,
@@ -59,6 +60,11 @@ final class DockerSubscription implements Closeable {
         return connected;
     }
 
+    /// Whether no dockerd was running at the last check. Thread-safe.
+    boolean isDockerStopped() {
+        return stopped;
+    }
+
     /// Docker has done something that it does not do while shutting down.
     void dockerIsActive() {
         active = !connected;
@@ -75,6 +81,7 @@ final class DockerSubscription implements Closeable {
             return;
         }
         Set<String> daemons = docker.daemons();
+        stopped = daemons.isEmpty();
         boolean survived =
                 !daemons.isEmpty()
                         && daemons.equals(previous)
@@ -104,6 +111,7 @@ final class DockerSubscription implements Closeable {
         LOG.log(Level.INFO, "connected to Docker");
         previous = daemons;
         connected = true;
+        stopped = false;
         active = false;
         lastFailure = "";
         onConnect.run();

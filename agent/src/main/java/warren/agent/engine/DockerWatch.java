@@ -85,6 +85,11 @@ final class DockerWatch implements Loop.Duty, Closeable {
         post(() -> networksDue = true);
     }
 
+    /// Thread-safe.
+    boolean isDockerStopped() {
+        return subscription.isDockerStopped();
+    }
+
     private void post(Runnable task) {
         inbox.add(task);
         wakeLoop.run();

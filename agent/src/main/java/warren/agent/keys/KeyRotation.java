@@ -18,12 +18,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.member.KeyPublisher;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.node.WireguardKeys;
+import warren.control.Finding;
 import warren.control.KeyStatus;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -125,6 +127,19 @@ public final class KeyRotation {
                 last.due == null ? null : seconds(now, last.due),
                 last.rotating,
                 last.waiting);
+    }
+
+    /// Reports a blocked rotation once the key is a day older than the period allows. Thread-safe.
+    public List<Finding> problems() {
+        Progress last = progress;
+        Duration keyAge = Duration.between(last.age.created(), host.instant());
+        if (period == null || last.waiting == null || keyAge.compareTo(period.plusDays(1)) <= 0) {
+            return List.of();
+        }
+        return List.of(
+                ProblemCode.KEY_ROTATION_OVERDUE.of(
+                        "the rotation of this node's WireGuard key is more than a day overdue",
+                        last.waiting));
     }
 
     private static long seconds(Instant from, Instant to) {

@@ -38,7 +38,8 @@ import warren.net.IpAddress;
 
 /// This node's answers in join exchanges: who may join, and what newcomers are told. Thread-safe.
 public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeable {
-    private static final long CALLS_REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
+    /// An evicted node that is running calls some member at least every 15 seconds.
+    private static final long CALLS_REMEMBERED_NANOS = Duration.ofSeconds(30).toNanos();
 
     /// A new node would not know which addresses the missing ones own.
     private static final String MIGRATING = Redemption.Denied.MIGRATING.message();

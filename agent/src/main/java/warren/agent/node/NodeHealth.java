@@ -67,6 +67,9 @@ final class NodeHealth {
         problems.addAll(parts.host.outdatedProcesses());
         problems.addAll(parts.tunnel.disputes());
         problems.addAll(parts.networks.problems());
+        problems.addAll(parts.docker.problems());
+        problems.addAll(parts.cni.problems());
+        problems.addAll(parts.keyRotation.problems());
         problems.addAll(Mistaken.doubled(parts.gossip.view()));
         problems.addAll(clones());
         problems.addAll(parts.rejoiner.problems(apart));

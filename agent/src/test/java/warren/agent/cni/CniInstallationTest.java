@@ -51,6 +51,17 @@ class CniInstallationTest {
 
     /// `ctr` looks in `/opt/cni/bin`, and Debian's plugins are in `/usr/lib/cni`.
     @Test
+    void reportsDeletedFilesButNotARenamedConfiguration() throws IOException {
+        installation.install(launcher);
+        Path file = root.resolve("etc/cni/net.d/10-warren.conflist");
+        Path renamed = Files.move(file, file.resolveSibling("00-warren.conflist"));
+        assertEquals(List.of(), installation.missing());
+        Files.delete(renamed);
+        Files.delete(launcher);
+        assertEquals(List.of(file, root.resolve("opt/cni/bin/warren")), installation.missing());
+    }
+
+    @Test
     void everyDirectoryHasAllPluginsThatTheConfigurationNames() throws IOException {
         program("usr/lib/cni/portmap");
         program("usr/lib/cni/tuning");

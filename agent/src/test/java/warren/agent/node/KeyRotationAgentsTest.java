@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.node.NodeContent;
@@ -163,9 +164,20 @@ class KeyRotationAgentsTest {
         assertEquals(before, a.key().publicKey());
         assertTrue(a.key().waiting().contains("capability is missing on c;"), a.key().waiting());
 
+        a.host().setClock(30 * DAY);
+        assertFalse(isOverdue());
+        a.host().setClock(32 * DAY);
+        assertTrue(isOverdue());
+
         a.daemon().node().forget(new NodeRequest("c"));
         agents.pass(SECOND);
         assertNotEquals(before, a.key().publicKey());
+        assertFalse(isOverdue());
+    }
+
+    private boolean isOverdue() {
+        return a.daemon().status().findings().stream()
+                .anyMatch(ProblemCode.KEY_ROTATION_OVERDUE::matches);
     }
 
     @Test
