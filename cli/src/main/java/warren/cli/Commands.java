@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.RefusedException;
 
 /// All commands, and what they share: how they are found, how they fail, and their exit codes.
 ///
@@ -76,6 +77,8 @@ final class Commands {
         } catch (UsageException e) {
             console.complain(e.getMessage() + "; usage: " + verb.synopsis());
             return Exit.USAGE;
+        } catch (RefusedException e) {
+            return failure(console, StartupFailure.explain(e, console.config()));
         } catch (IOException | RuntimeException e) {
             return failure(console, e);
         }

@@ -7,6 +7,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.config.AgentConfig;
 import warren.control.ControlClient;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.
@@ -15,10 +17,20 @@ import warren.control.ControlClient;
 /// @param out the requested output, nothing else
 /// @param err progress, and the one line that says why a command failed
 /// @param agent the agent's API; only commands that need it call this
-record Console(InputStream in, PrintStream out, PrintStream err, Supplier<ControlClient> agent) {
+/// @param config the agent's configuration file; null if unknown
+record Console(
+        InputStream in,
+        PrintStream out,
+        PrintStream err,
+        Supplier<ControlClient> agent,
+        @Nullable Path config) {
+    Console(InputStream in, PrintStream out, PrintStream err, Supplier<ControlClient> agent) {
+        this(in, out, err, agent, null);
+    }
 
     static Console ofProcess() {
-        return new Console(System.in, System.out, System.err, ControlClient::local);
+        return new Console(
+                System.in, System.out, System.err, ControlClient::local, AgentConfig.FILE);
     }
 
     /// Whether a person can answer questions. Since JDK 25 `System.console()` is null without a

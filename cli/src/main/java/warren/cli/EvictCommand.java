@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
+import warren.control.text.UserText;
 
 /// `warren evict`: removes a node from the cluster for ever, and gives the others a new secret.
 final class EvictCommand {
+    private static final int MAX_ANSWER = 4096;
     private static final Option YES = Option.flag("--yes", "skip the confirmation prompt");
 
     static final Verb VERB =
@@ -63,9 +63,16 @@ final class EvictCommand {
         String whom = found.size() == 1 ? found.getFirst() : wanted;
         console.err().print("Evict " + whom + " permanently? [y/N] ");
         console.err().flush();
-        String line =
-                new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8))
-                        .readLine();
-        return line != null && List.of("y", "yes").contains(line.strip().toLowerCase(Locale.ROOT));
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int c = console.in().read();
+                c >= 0 && c != '\n' && c != '\r';
+                c = console.in().read()) {
+            if (line.size() == MAX_ANSWER) {
+                return false;
+            }
+            line.write(c);
+        }
+        String answer = UserText.value(UserText.decode(line.toByteArray()));
+        return List.of("y", "yes").contains(answer.toLowerCase(Locale.ROOT));
     }
 }

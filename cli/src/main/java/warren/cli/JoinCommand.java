@@ -73,8 +73,9 @@ final class JoinCommand {
                 if (!e.problem().retryable() || left <= 0) {
                     throw e;
                 }
-                if (!e.problem().error().equals(reported)) {
-                    reported = e.problem().error();
+                String error = StartupFailure.explain(e, console.config()).problem().error();
+                if (!error.equals(reported)) {
+                    reported = error;
                     console.warn(reported + "; retrying");
                 }
                 sleep(Math.min(left, RETRY_PAUSE.toNanos()));

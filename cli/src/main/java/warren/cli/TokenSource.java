@@ -3,17 +3,17 @@ package warren.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import warren.control.text.TokenText;
+import warren.control.text.UserText;
 
 /// Reads a join token from stdin or a file.
 final class TokenSource {
-    /// Many times the length of a token with all endpoints of a large node.
-    private static final int LIMIT = 64 << 10;
+    private static final int LIMIT = TokenText.LIMIT;
 
     /// Shorter than any token, which contains at least the 32 bytes of the secret, and longer than
     /// most file names.
@@ -27,8 +27,9 @@ final class TokenSource {
 
     /// Whether the user typed the token itself instead of its source.
     static boolean looksLikeToken(String source) {
+        boolean oneWord = source.chars().noneMatch(c -> c == '/' || Character.isWhitespace(c));
         return source.length() >= TOKEN_MIN_LENGTH
-                && source.chars().noneMatch(c -> c == '/' || Character.isWhitespace(c))
+                && (oneWord || TokenText.clean(source).matches("(?s).*warren\\d\\.[\\w-]{32}.*"))
                 && !exists(source);
     }
 
@@ -39,7 +40,7 @@ final class TokenSource {
             if (bytes.length > LIMIT) {
                 throw new IOException("invalid token: longer than " + LIMIT + " bytes");
             }
-            String token = new String(bytes, StandardCharsets.US_ASCII).strip();
+            String token = UserText.clean(UserText.decode(bytes));
             if (token.isEmpty()) {
                 throw new IOException(
                         "no token: " + (source.equals("-") ? "stdin" : source) + " is empty");

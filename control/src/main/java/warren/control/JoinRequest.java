@@ -3,6 +3,7 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.TokenText;
 
 /// `warren join`: enter the cluster that a token names. Contains the cluster secret, so its text
 /// form hides the token.
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record JoinRequest(String token, @Nullable String name, List<String> endpoints)
         implements Message {
     public JoinRequest {
+        token = TokenText.clean(token);
         endpoints = List.copyOf(endpoints);
     }
 

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.UserText;
 import warren.net.IpPrefix;
 import warren.tunnel.relay.RelayOptions;
 
@@ -22,8 +22,7 @@ import warren.tunnel.relay.RelayOptions;
 /// @param tunnelPort UDP port of WireGuard on the underlay (`port`)
 /// @param joinPort TCP port of the join exchange on the underlay (`join-port`); the same on every
 ///     node of a cluster, unless tokens and endpoints say otherwise
-/// @param trusted subnets on which nodes that trust each other do without encryption (`trust`, one
-///     a line)
+/// @param trusted subnets on which nodes that trust each other do without encryption (`trust`)
 /// @param tunnel the only kind of tunnel to use (`tunnel`); null for the kernel's if it has one,
 ///     else userspace
 /// @param relayMbit the most this node forwards for others, in 10⁶ bits a second; 0 to refuse
@@ -96,84 +95,44 @@ public record AgentConfig(
 
     /// The standard configuration with the changes from the file, if it exists.
     ///
-    /// @throws IOException naming every line of the file that is wrong
+    /// @throws IOException naming the invalid lines of the file
     public static AgentConfig load(Path file) throws IOException {
         if (!Files.exists(file)) {
             return standard();
         }
-        return parse(file.toString(), Files.readAllLines(file));
+        return ConfigFile.parse(file.toString(), ConfigFile.read(file));
     }
 
-    static AgentConfig parse(String file, List<String> lines) throws IOException {
-        AgentConfig config = standard();
-        List<String> problems = new ArrayList<>();
-        int number = 0;
-        for (String line : lines) {
-            number++;
-            String text = line.replaceFirst("(^|\\s)#.*", "").strip();
-            if (text.isEmpty()) {
-                continue;
-            }
-            try {
-                AgentConfig changed = config.with(text);
-                if (changed == null) {
-                    problems.add("line " + number + ": " + text);
-                } else {
-                    config = changed;
-                }
-            } catch (IllegalArgumentException e) {
-                problems.add("line " + number + ": " + text + " (" + e.getMessage() + ")");
-            }
-        }
-        if (!problems.isEmpty()) {
-            throw new IOException(file + ": invalid settings: " + String.join(", ", problems));
-        }
-        return config;
-    }
-
-    /// Null where the line is not understood.
-    ///
-    /// @throws IllegalArgumentException saying what is wrong with its value
-    private @Nullable AgentConfig with(String line) {
-        int equals = line.indexOf('=');
-        if (equals < 0) {
-            return null;
-        }
-        String value = line.substring(equals + 1).strip();
-        String key = line.substring(0, equals).strip();
+    /// @throws IllegalArgumentException saying what is wrong with the key or the value
+    AgentConfig with(String key, String value) {
         if (key.equals("gossip-port")) {
             return this; // obsolete, but older files may set it
         }
+        String word = UserText.keyword(value);
         return switch (key) {
-            case "interface" -> isInterfaceName(value) ? withInterface(value) : null;
-            case "port" -> port(value) > 0 ? withTunnelPort(port(value)) : null;
-            case "join-port" -> port(value) > 0 ? withJoinPort(port(value)) : null;
+            case "interface" -> withInterface(parseInterface(value));
+            case "port" -> withTunnelPort(port(value));
+            case "join-port" -> withJoinPort(port(value));
             case "trust" -> withTrusted(value);
             case "tunnel" ->
-                    switch (value) {
+                    switch (word) {
                         case "kernel" -> withTunnel(TunnelKind.KERNEL);
                         case "userspace" -> withTunnel(TunnelKind.USERSPACE);
-                        default -> null;
+                        default ->
+                                throw new IllegalArgumentException("expected kernel or userspace");
                     };
             case "relay" ->
-                    switch (value) {
+                    switch (word) {
                         case "on" -> withRelay(RelayOptions.MBIT);
                         case "off" -> withRelay(0);
-                        default ->
-                                value.matches("[1-9][0-9]{0,5}")
-                                        ? withRelay(Integer.parseInt(value))
-                                        : null;
+                        default -> withRelay(relayLimit(value));
                     };
             case "serve" -> withServed(value);
-            case "dns-ipv6" -> withServices(services.withDnsIpv6(value));
+            case "dns-ipv6" -> withServices(services.withDnsIpv6(word));
             case "docker-socket" -> withServices(services.withDockerSocket(value));
-            case "key-rotation" -> withServices(services.withKeyRotation(value));
-            case "secret-rotation" -> withServices(services.withSecretRotation(value));
-            default ->
-                    throw new IllegalArgumentException(
-                            "valid settings are interface, port, join-port, trust, tunnel, relay,"
-                                    + " serve, dns-ipv6, docker-socket, key-rotation and"
-                                    + " secret-rotation");
+            case "key-rotation" -> withServices(services.withKeyRotation(word));
+            case "secret-rotation" -> withServices(services.withSecretRotation(word));
+            default -> throw new IllegalArgumentException(SettingNames.describeUnknown(key));
         };
     }
 
@@ -220,9 +179,14 @@ public record AgentConfig(
         return with(interfaceName, tunnelPort, port, trusted, tunnel, relayMbit, served);
     }
 
-    private AgentConfig withTrusted(String subnet) {
+    private AgentConfig withTrusted(String value) {
+        List<String> subnets = UserText.list(value);
+        if (subnets.isEmpty() || subnets.contains("")) {
+            throw new IllegalArgumentException(
+                    "expected subnets, such as 10.0.0.0/24, 10.0.1.0/24");
+        }
         List<IpPrefix> all = new ArrayList<>(trusted);
-        all.add(TrustedSubnet.parse(subnet));
+        subnets.forEach(subnet -> all.add(TrustedSubnet.parse(subnet)));
         return with(interfaceName, tunnelPort, joinPort, all, tunnel, relayMbit, served);
     }
 
@@ -235,11 +199,11 @@ public record AgentConfig(
     }
 
     private AgentConfig withServed(String value) {
-        List<Integer> ports =
-                Arrays.stream(value.split(",")).map(each -> port(each.strip())).toList();
-        if (ports.contains(0)) {
+        List<String> items = UserText.list(value);
+        if (!items.stream().allMatch(AgentConfig::isPort)) {
             throw new IllegalArgumentException("expected ports, such as 9100, 5432");
         }
+        List<Integer> ports = items.stream().map(Integer::valueOf).toList();
         return with(interfaceName, tunnelPort, joinPort, trusted, tunnel, relayMbit, ports);
     }
 
@@ -269,17 +233,31 @@ public record AgentConfig(
         return runDirectory.resolve("agent.sock");
     }
 
-    /// Whether the kernel accepts the name for an interface, and no character needs quoting.
-    private static boolean isInterfaceName(String text) {
-        return text.matches("[A-Za-z][A-Za-z0-9_.-]{0,14}");
+    /// Accepts the names that the kernel accepts and that need no quoting.
+    private static String parseInterface(String text) {
+        if (!text.matches("[A-Za-z][A-Za-z0-9_.-]{0,14}")) {
+            throw new IllegalArgumentException(
+                    "expected a letter, then up to 14 letters, digits, '_', '.' or '-'");
+        }
+        return text;
     }
 
-    /// The port, 1 to 65535; 0 if the text is not a port.
-    private static int port(String text) {
-        if (!text.matches("[0-9]{1,5}")) {
-            return 0;
+    private static int relayLimit(String text) {
+        if (!text.matches("[1-9][0-9]{0,5}")) {
+            throw new IllegalArgumentException("expected on, off or Mbit/s from 1 to 999999");
         }
-        int port = Integer.parseInt(text);
-        return port <= 65535 ? port : 0;
+        return Integer.parseInt(text);
+    }
+
+    private static int port(String text) {
+        if (!isPort(text)) {
+            throw new IllegalArgumentException("expected a number from 1 to 65535");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static boolean isPort(String text) {
+        int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+        return port >= 1 && port <= 65535;
     }
 }

@@ -94,7 +94,7 @@ public final class ServiceSettings {
         }
         Duration interval;
         try {
-            interval = Durations.parse(value);
+            interval = Durations.parse(value.replaceFirst(" (?=[smhd]$)", ""));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + ", or off", e);
         }

@@ -103,7 +103,7 @@ public final class NodeAnswers implements NodeApi {
             parts.gossip.evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
         }
-        Member member = NamedNodes.find(request.node(), parts.gossip.view());
+        Member member = named(request.node());
         parts.gossip.evict(member.id(), member.record().name());
         parts.reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
@@ -115,7 +115,7 @@ public final class NodeAnswers implements NodeApi {
         if (pending != null && parts.gossip.forget(pending.id())) {
             return new NodeRef(pending.name(), pending.id().toString());
         }
-        Member member = NamedNodes.find(request.node(), parts.gossip.view());
+        Member member = named(request.node());
         if (!parts.gossip.forget(member.id())) {
             throw notDead(member);
         }
@@ -206,5 +206,15 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public NetworkApi networks() {
         return parts.networks;
+    }
+
+    /// Repeating the eviction of `Web` must not remove `web`.
+    private Member named(String wanted) throws RefusedException {
+        boolean evicted =
+                parts.gossip.standing().evictions().stream()
+                        .anyMatch(it -> it.name().equals(wanted));
+        return evicted
+                ? NamedNodes.findExactly(wanted, parts.gossip.view())
+                : NamedNodes.find(wanted, parts.gossip.view());
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.why;
 
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.GossipLoop;
@@ -16,6 +17,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.text.NameText;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -48,28 +50,41 @@ final class Places {
 
     /// @throws RefusedException saying what is wrong with the name or the address
     Place find(String wanted) throws RefusedException {
+        for (String spelling : NameText.spellings(wanted)) {
+            Place place = lookUp(spelling);
+            if (place != null) {
+                return place;
+            }
+        }
+        throw nothing(wanted);
+    }
+
+    private @Nullable Place lookUp(String wanted) throws RefusedException {
         IpAddress address = parse(wanted);
         if (address != null) {
             return at(address);
         }
-        MembersView view = gossip.view();
-        if (wanted.equals(view.own().name()) || wanted.equals(view.own().id().toString())) {
-            return Place.HERE;
+        Place place = node(wanted, String::equals);
+        if (place == null) {
+            place = container(wanted);
         }
-        try {
-            return new Place(NamedNodes.find(wanted, view), null);
-        } catch (RefusedException e) {
-            if (e.problem().error().startsWith("no node is called ")) {
-                return container(wanted);
-            }
-            throw e;
-        }
+        return place == null ? node(wanted, String::equalsIgnoreCase) : place;
     }
 
-    private Place container(String wanted) throws RefusedException {
+    private @Nullable Place node(String wanted, BiPredicate<String, String> same)
+            throws RefusedException {
+        MembersView view = gossip.view();
+        if (NamedNodes.isLocal(wanted, view, same)) {
+            return Place.HERE;
+        }
+        Member member = NamedNodes.match(wanted, view, same);
+        return member == null ? null : new Place(member, null);
+    }
+
+    private @Nullable Place container(String wanted) throws RefusedException {
         List<IpAddress> found = containers.apply(wanted);
         if (found.isEmpty()) {
-            throw nothing(wanted);
+            return null;
         }
         if (found.size() > 1) {
             String addresses = String.join(", ", found.stream().map(IpAddress::toString).toList());
@@ -104,11 +119,15 @@ final class Places {
 
     /// The eviction of the node that once had a name or id; null if there was none.
     @Nullable Eviction eviction(String wanted) {
-        return gossip.standing().evictions().stream()
-                .filter(
-                        each ->
-                                wanted.equals(each.name())
-                                        || wanted.equals(each.evicted().toString()))
+        return NameText.spellings(wanted).stream()
+                .flatMap(
+                        name ->
+                                gossip.standing().evictions().stream()
+                                        .filter(
+                                                each ->
+                                                        name.equalsIgnoreCase(each.name())
+                                                                || name.equalsIgnoreCase(
+                                                                        each.evicted().toString())))
                 .findFirst()
                 .orElse(null);
     }

@@ -25,7 +25,7 @@ class AgentConfigTest {
     @Test
     void theFileOverridesDefaults() throws IOException {
         AgentConfig config =
-                AgentConfig.parse(
+                ConfigFile.parse(
                         "f",
                         List.of(
                                 "# comment",
@@ -45,21 +45,20 @@ class AgentConfigTest {
 
     @Test
     void relayingIsLimitedOrRefused() throws IOException {
-        assertEquals(1000, AgentConfig.parse("f", List.of("relay = on")).relayMbit());
-        assertEquals(200, AgentConfig.parse("f", List.of("relay = 200")).relayMbit());
-        assertEquals(0, AgentConfig.parse("f", List.of("relay = off")).relayMbit());
-        assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of("relay = 0")));
+        assertEquals(1000, ConfigFile.parse("f", List.of("relay = on")).relayMbit());
+        assertEquals(200, ConfigFile.parse("f", List.of("relay = 200")).relayMbit());
+        assertEquals(0, ConfigFile.parse("f", List.of("relay = off")).relayMbit());
+        assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of("relay = 0")));
     }
 
     @Test
     void portsServedToContainersAreListed() throws IOException {
         assertEquals(
-                List.of(9100, 5432),
-                AgentConfig.parse("f", List.of("serve = 9100, 5432")).served());
+                List.of(9100, 5432), ConfigFile.parse("f", List.of("serve = 9100, 5432")).served());
         assertEquals(
                 List.of(9100),
-                AgentConfig.parse("f", List.of("serve = 9100 # metrics", " # x")).served());
-        assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of("serve = ssh")));
+                ConfigFile.parse("f", List.of("serve = 9100 # metrics", " # x")).served());
+        assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of("serve = ssh")));
     }
 
     @Test
@@ -67,12 +66,12 @@ class AgentConfigTest {
         assertEquals(Optional.of(Duration.ofDays(30)), ServiceSettings.DEFAULTS.keyRotation());
         assertEquals(Optional.empty(), ServiceSettings.DEFAULTS.secretRotation());
         ServiceSettings settings =
-                AgentConfig.parse("f", List.of("key-rotation = off", "secret-rotation = 60s"))
+                ConfigFile.parse("f", List.of("key-rotation = off", "secret-rotation = 60s"))
                         .services();
         assertEquals(Optional.empty(), settings.keyRotation());
         assertEquals(Optional.of(Duration.ofMinutes(1)), settings.secretRotation());
         for (String line : List.of("key-rotation = 59s", "secret-rotation = 59s")) {
-            var e = assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of(line)));
+            var e = assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of(line)));
             assertEquals(
                     "f: invalid settings: line 1: " + line + " (expected at least 1m, or off)",
                     e.getMessage());
@@ -85,7 +84,7 @@ class AgentConfigTest {
                 assertThrows(
                         IOException.class,
                         () ->
-                                AgentConfig.parse(
+                                ConfigFile.parse(
                                         "f",
                                         List.of(
                                                 "port = 0",
@@ -96,13 +95,21 @@ class AgentConfigTest {
                                                 "trust = 10.0.0.0/8",
                                                 "colour = red",
                                                 "nonsense")));
+        String port = " (expected a number from 1 to 65535)";
+        String link = " (expected a letter, then up to 14 letters, digits, '_', '.' or '-')";
         assertEquals(
-                "f: invalid settings: line 1: port = 0, line 2: port = 65536, line 3:"
-                        + " interface = a/b, line 4: interface = far-too-long-a-name, line 5:"
-                        + " tunnel = vxlan, line 6: trust = 10.0.0.0/8 (10.0.0.0/8 is wider"
-                        + " than a /16), line 7: colour = red (valid settings are interface,"
-                        + " port, join-port, trust, tunnel, relay, serve, dns-ipv6, docker-socket, key-rotation and"
-                        + " secret-rotation), line 8: nonsense",
+                String.join(
+                        ", ",
+                        "f: invalid settings: line 1: port = 0" + port,
+                        "line 2: port = 65536" + port,
+                        "line 3: interface = a/b" + link,
+                        "line 4: interface = far-too-long-a-name" + link,
+                        "line 5: tunnel = vxlan (expected kernel or userspace)",
+                        "line 6: trust = 10.0.0.0/8 (10.0.0.0/8 is wider than a /16)",
+                        "line 7: colour = red (unknown setting; the closest is join-port; valid settings are "
+                                + String.join(", ", SettingNames.ALL)
+                                + ")",
+                        "line 8: nonsense (expected key = value)"),
                 e.getMessage());
     }
 }

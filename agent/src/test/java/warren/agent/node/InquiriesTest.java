@@ -56,6 +56,25 @@ class InquiriesTest {
     }
 
     @Test
+    void acceptsOtherSpellingsOfNames() throws IOException {
+        for (String name : List.of("B", "b.warren.internal", "“B.Warren.Internal.”")) {
+            String verdict = why(c, "a.", name).verdict();
+            // In another case, the name resolves through DNS to the address of the node.
+            assertTrue(verdict.matches("a reaches ([0-9.]+ on )?b .*"), verdict);
+        }
+        assertTrue(why(a, null, "'" + b.container() + "'").good());
+    }
+
+    @Test
+    void repeatingAnEvictionSparesANodeThatDiffersInCase() throws IOException {
+        agents.join("B", a);
+        agents.pass(Duration.ofSeconds(5));
+        assertEquals("B", a.daemon().node().evict(new NodeRequest("B")).name());
+        agents.pass(Duration.ofSeconds(5));
+        assertThrows(RefusedException.class, () -> a.daemon().node().evict(new NodeRequest("B")));
+    }
+
+    @Test
     void findsNodesAndContainersFromAnyNode() throws IOException {
         assertTrue(why(a, null, "b").verdict().startsWith("a reaches b (direct"));
         Explanation container = why(c, "a", b.container().toString());

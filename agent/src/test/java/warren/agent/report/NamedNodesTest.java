@@ -23,6 +23,19 @@ class NamedNodesTest {
     private final MembersView view = view(a, twin, other);
 
     @Test
+    void toleratesOtherSpellingsButPrefersAnExactMatch() throws Exception {
+        for (String wanted : List.of("A", "a.", "A.Warren.Internal.", "“a”", "\u200Ba\u00A0\r")) {
+            assertEquals(a, NamedNodes.find(wanted, view));
+        }
+        Member[] similar = {member("web", 5), member("Web", 6), member("web.warren.internal", 7)};
+        for (Member each : similar) {
+            assertEquals(each, NamedNodes.find(each.record().name(), view(similar)));
+        }
+        assertThrows(RefusedException.class, () -> NamedNodes.find("WEB", view(similar)));
+        assertEquals("that is the local node", refusal("OWN.", view));
+    }
+
+    @Test
     void findsANodeByNameIdOrBeginningOfTheId() throws Exception {
         for (String wanted : List.of("a", a.id().toString(), a.id().toString().substring(0, 6))) {
             assertEquals(a, NamedNodes.find(wanted, view));

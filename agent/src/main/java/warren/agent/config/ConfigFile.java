@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import warren.control.text.UserText;
+
+/// The syntax of `agent.conf`: encoding, comments and `key = value` lines.
+final class ConfigFile {
+    static final int LIMIT = 1 << 20;
+
+    private static final int MAX_PROBLEMS = 10;
+    private static final int MAX_EXCERPT = 300;
+
+    private ConfigFile() {}
+
+    static List<String> read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(LIMIT + 1);
+        } catch (AccessDeniedException e) {
+            throw new IOException("cannot read " + file + ": permission denied", e);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+        if (bytes.length > LIMIT) {
+            throw new IOException(file + ": larger than the limit of 1 MiB");
+        }
+        return UserText.decode(bytes).lines().toList();
+    }
+
+    static AgentConfig parse(String file, List<String> lines) throws IOException {
+        AgentConfig config = AgentConfig.standard();
+        List<String> problems = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = withoutComment(lines.get(i));
+            try {
+                config = apply(config, line);
+            } catch (IllegalArgumentException e) {
+                if (problems.size() == MAX_PROBLEMS) {
+                    problems.add("and more");
+                    break;
+                }
+                String reason = excerpt(String.valueOf(e.getMessage()));
+                problems.add("line " + (i + 1) + ": " + excerpt(line) + " (" + reason + ")");
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new IOException(file + ": invalid settings: " + String.join(", ", problems));
+        }
+        return config;
+    }
+
+    private static AgentConfig apply(AgentConfig config, String line) {
+        String text = withoutComment(UserText.clean(line));
+        if (text.isEmpty() || text.startsWith(";")) {
+            return config;
+        }
+        int equals = text.indexOf('=');
+        if (equals < 0) {
+            throw new IllegalArgumentException("expected key = value");
+        }
+        String key =
+                UserText.value(text.substring(0, equals))
+                        .toLowerCase(Locale.ROOT)
+                        .replace('_', '-');
+        String literal = UserText.unquote(line.substring(line.indexOf('=') + 1).strip());
+        // Any character can be part of a file name.
+        boolean isPath = literal.startsWith("/") || literal.startsWith("unix:///");
+        return config.with(key, isPath ? literal : UserText.value(text.substring(equals + 1)));
+    }
+
+    private static String withoutComment(String line) {
+        return line.replaceFirst("(^|\\s)#.*", "").strip();
+    }
+
+    /// Makes text safe for a terminal and the log.
+    private static String excerpt(String text) {
+        String cut = text.length() <= MAX_EXCERPT ? text : text.substring(0, MAX_EXCERPT) + "...";
+        return UserText.clean(cut)
+                .replaceAll("\\p{Cc}", "?")
+                .replaceAll("warren\\d\\.[\\w-]{32,}", "(token)");
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.config;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/// Suggests a setting in place of an unknown one.
+final class SettingNames {
+    static final List<String> ALL =
+            List.of(
+                    "interface",
+                    "port",
+                    "join-port",
+                    "trust",
+                    "tunnel",
+                    "relay",
+                    "serve",
+                    "dns-ipv6",
+                    "docker-socket",
+                    "key-rotation",
+                    "secret-rotation");
+
+    private static final int MAX_COMPARED = 64;
+
+    private SettingNames() {}
+
+    /// Names the closest setting, and lists all if the key is more than a typing error away.
+    static String describeUnknown(String key) {
+        String typed = key.substring(0, Math.min(key.length(), MAX_COMPARED));
+        String closest =
+                Collections.min(
+                        ALL,
+                        Comparator.comparingDouble(
+                                name ->
+                                        (double) distance(typed, name)
+                                                / Math.max(typed.length(), name.length())));
+        String message = "unknown setting; the closest is " + closest;
+        return distance(typed, closest) <= 2
+                ? message
+                : message + "; valid settings are " + String.join(", ", ALL);
+    }
+
+    /// The edit distance, in which swapping two neighbours is one edit.
+    private static int distance(String a, String b) {
+        int[][] edits = new int[a.length() + 1][b.length() + 1];
+        for (int i = 0; i <= a.length(); i++) {
+            for (int j = 0; j <= b.length(); j++) {
+                if (i == 0 || j == 0) {
+                    edits[i][j] = i + j;
+                    continue;
+                }
+                int best = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                if (i > 1
+                        && j > 1
+                        && a.charAt(i - 1) == b.charAt(j - 2)
+                        && a.charAt(i - 2) == b.charAt(j - 1)) {
+                    best = Math.min(best, edits[i - 2][j - 2] + 1);
+                }
+                edits[i][j] = Math.min(best, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
+            }
+        }
+        return edits[a.length()][b.length()];
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ConfigFileTest {
+    /// A key, its clean value, and other spellings of the value.
+    private static final String[][] SETTINGS = {
+        {"interface", "Wg7"},
+        {"port", "51900"},
+        {"join-port", "51901"},
+        {"tunnel", "userspace", "UserSpace"},
+        {"relay", "off", "false", "No", "disabled"},
+        {"dns-ipv6", "on", "TRUE", "yes"},
+        {"serve", "80,443", "[80, 443]", "80; 443,"},
+        {"key-rotation", "12h", "12 H"},
+        {"secret-rotation", "off", "no"}
+    };
+
+    @TempDir Path directory;
+    private final Random random = new Random(Long.getLong("warren.seed", 1));
+
+    @Test
+    void everySpellingMeansTheSameAsTheCleanFile() throws IOException {
+        for (int round = 0; round < 300; round++) {
+            StringBuilder clean = new StringBuilder();
+            StringBuilder saved = new StringBuilder(pick("", "\uFEFF") + "# Büro\n");
+            for (String[] setting : SETTINGS) {
+                String key = setting[0];
+                String value = setting[random.nextInt(1, setting.length)];
+                clean.append(key + " = " + setting[1] + "\n");
+                saved.append(
+                                space()
+                                        + pick(
+                                                key,
+                                                key.toUpperCase(Locale.ROOT),
+                                                key.replace('-', '_'),
+                                                key.replace('-', '–')))
+                        .append(space() + "=" + space())
+                        .append(pick("V", "\"V\"", "'V'", "“V”", "„V“").replace("V", value))
+                        .append(space() + pick("", " # a = b", "\u00A0# note", "\n; note"))
+                        .append(pick("\n", "\r\n", "\r"));
+            }
+            Charset charset = Charset.forName(pick("UTF-8", "UTF-16LE", "UTF-16BE"));
+            assertEquals(load(clean.toString()), load(saved.toString(), charset), saved::toString);
+        }
+    }
+
+    @Test
+    void readsOtherEncodings() throws IOException {
+        for (String name : List.of("windows-1252", "X-UTF-32LE-BOM", "X-UTF-32BE-BOM")) {
+            assertEquals(
+                    7, load("# Büro… x\nport =\u00A0“7” # é", Charset.forName(name)).tunnelPort());
+        }
+    }
+
+    @Test
+    void trustTakesAList() throws IOException {
+        for (String list : List.of("A, B", "\"A,B\"", "'A', 'B'", "[\"A\", \"B\"]")) {
+            assertEquals(
+                    load("trust = 10.0.0.0/24\ntrust = 10.0.1.0/24"),
+                    load(
+                            "trust = "
+                                    + list.replace("A", "10.0.0.0/24")
+                                            .replace("B", "10.0.1.0/24")));
+        }
+    }
+
+    @Test
+    void pathsAreLiteral() throws IOException {
+        String path = "/run/A\tb,#1;=.sock";
+        for (String value : List.of(path, "unix://" + path, "\"" + path + "\"")) {
+            assertEquals(Path.of(path), load("docker-socket = " + value).services().dockerSocket());
+        }
+    }
+
+    @Test
+    void suggestsTheSettingAfterAnySwapOfNeighbours() {
+        for (String name : SettingNames.ALL) {
+            for (int i = 1; i < name.length(); i++) {
+                String typo =
+                        name.substring(0, i - 1)
+                                + name.charAt(i)
+                                + name.charAt(i - 1)
+                                + name.substring(i + 1);
+                if (!typo.equals(name)) {
+                    assertRefused(
+                            "\n" + typo + "=1",
+                            "line 2: "
+                                    + typo
+                                    + "=1 (unknown setting; the closest is "
+                                    + name
+                                    + ")");
+                }
+            }
+        }
+    }
+
+    @Test
+    void everySettingSaysWhatItExpects() {
+        SettingNames.ALL.forEach(name -> assertRefused(name + " =", "(expected "));
+        assertRefused("port = 5183O", "(expected a number from 1 to 65535)");
+        assertRefused("serve = 9 100", "(expected ports");
+        assertRefused("warren1." + "A".repeat(60), "line 1: (token) (expected key = value)");
+    }
+
+    @Test
+    void limitsTheFileAndTheMessage() throws IOException {
+        assertEquals(AgentConfig.standard(), load("#".repeat(ConfigFile.LIMIT)));
+        assertRefused("#".repeat(ConfigFile.LIMIT + 1), "larger than the limit of 1 MiB");
+        assertRefused("x\n".repeat(1000), "line 10: x (expected key = value), and more");
+    }
+
+    private void assertRefused(String text, String expected) {
+        String message = assertThrows(IOException.class, () -> load(text)).toString();
+        assertTrue(message.contains("agent.conf: ") && message.contains(expected), message);
+    }
+
+    private AgentConfig load(String text) throws IOException {
+        return load(text, StandardCharsets.UTF_8);
+    }
+
+    private AgentConfig load(String text, Charset charset) throws IOException {
+        return AgentConfig.load(
+                Files.write(directory.resolve("agent.conf"), text.getBytes(charset)));
+    }
+
+    private String space() {
+        return pick("", " ", "\t", "\u00A0", "\u200B", "\u202F", "\u3000");
+    }
+
+    private String pick(String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}

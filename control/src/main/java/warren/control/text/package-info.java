@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Reads text as people save, paste and type it.
+@NullMarked
+package warren.control.text;
+
+import org.jspecify.annotations.NullMarked;
