@@ -9,14 +9,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import warren.control.text.UserText;
 
 /// The syntax of `agent.conf`: encoding, comments and `key = value` lines.
 final class ConfigFile {
     static final int LIMIT = 1 << 20;
 
+    private static final int MAX_SETTINGS = 1000;
+    private static final int MAX_LINE = 4096;
     private static final int MAX_PROBLEMS = 10;
     private static final int MAX_EXCERPT = 300;
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
 
     private ConfigFile() {}
 
@@ -38,10 +42,18 @@ final class ConfigFile {
     static AgentConfig parse(String file, List<String> lines) throws IOException {
         AgentConfig config = AgentConfig.standard();
         List<String> problems = new ArrayList<>();
+        int settings = 0;
         for (int i = 0; i < lines.size(); i++) {
             String line = withoutComment(lines.get(i));
+            String text = withoutComment(UserText.clean(line));
+            if (text.isEmpty() || text.startsWith(";")) {
+                continue;
+            }
+            if (++settings > MAX_SETTINGS) {
+                throw new IOException(file + ": more than " + MAX_SETTINGS + " settings");
+            }
             try {
-                config = apply(config, line);
+                config = apply(config, line, text);
             } catch (IllegalArgumentException e) {
                 if (problems.size() == MAX_PROBLEMS) {
                     problems.add("and more");
@@ -57,10 +69,10 @@ final class ConfigFile {
         return config;
     }
 
-    private static AgentConfig apply(AgentConfig config, String line) {
-        String text = withoutComment(UserText.clean(line));
-        if (text.isEmpty() || text.startsWith(";")) {
-            return config;
+    /// @param text the cleaned form of `line`
+    private static AgentConfig apply(AgentConfig config, String line, String text) {
+        if (line.length() > MAX_LINE) {
+            throw new IllegalArgumentException("longer than " + MAX_LINE + " characters");
         }
         int equals = text.indexOf('=');
         if (equals < 0) {
@@ -77,7 +89,7 @@ final class ConfigFile {
     }
 
     private static String withoutComment(String line) {
-        return line.replaceFirst("(^|\\s)#.*", "").strip();
+        return COMMENT.matcher(line).replaceFirst("").strip();
     }
 
     /// Makes text safe for a terminal and the log.

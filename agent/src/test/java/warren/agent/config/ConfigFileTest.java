@@ -20,7 +20,7 @@ final class ConfigFileTest {
     /// A key, its clean value, and other spellings of the value.
     private static final String[][] SETTINGS = {
         {"interface", "Wg7"},
-        {"port", "51900"},
+        {"port", "51900", "５１９００"},
         {"join-port", "51901"},
         {"tunnel", "userspace", "UserSpace"},
         {"relay", "off", "false", "No", "disabled"},
@@ -121,6 +121,8 @@ final class ConfigFileTest {
     void limitsTheFileAndTheMessage() throws IOException {
         assertEquals(AgentConfig.standard(), load("#".repeat(ConfigFile.LIMIT)));
         assertRefused("#".repeat(ConfigFile.LIMIT + 1), "larger than the limit of 1 MiB");
+        assertRefused("port = 1\n".repeat(1001), "more than 1000 settings");
+        assertRefused("key-rotation = " + "9".repeat(5000) + "d", "longer than 4096 characters");
         assertRefused("x\n".repeat(1000), "line 10: x (expected key = value), and more");
     }
 

@@ -67,6 +67,9 @@ public final class UserText {
     }
 
     private static int toAscii(int c) {
+        if (c >= '０' && c <= 'ｚ' && Character.isLetterOrDigit(c)) {
+            return c - '０' + '0'; // full-width form
+        }
         if (Character.isWhitespace(c) || Character.isSpaceChar(c)) {
             return ' ';
         }
