@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.net.IpPrefix;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
 
 /// The real packet filters, of the namespace that the agent runs in: nftables and iptables.
 public final class Netfilter implements PacketFilter {
     private final NftTable table;
     private final HostFirewall firewall = new HostFirewall();
+    private volatile @Nullable NftRuleset loaded;
 
     /// @param runDirectory for state that lasts as long as the kernel's
     public Netfilter(Path runDirectory) {
@@ -38,6 +41,7 @@ public final class Netfilter implements PacketFilter {
         if (table.set(wanted)) {
             firewall.doubt();
         }
+        loaded = wanted;
     }
 
     @Override
@@ -56,18 +60,33 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public @Nullable String complaint(List<IpPrefix> overlay) {
-        return HostFirewall.complaint(overlay);
+    public List<Finding> drops() {
+        NftRuleset rules = loaded;
+        if (rules == null) {
+            return List.of();
+        }
+        return Stream.of(
+                        finding(
+                                ProblemCode.FIREWALL_DROPS_TUNNEL,
+                                PortCheck.complaint(PortCheck.tunnel(rules.ports().tunnel()))),
+                        finding(
+                                ProblemCode.FIREWALL_DROPS_GOSSIP,
+                                PortCheck.complaint(List.of(PortCheck.agent(rules.nodes())))),
+                        finding(
+                                ProblemCode.FIREWALL_DROPS_FORWARDING,
+                                HostFirewall.complaint(
+                                        Stream.concat(
+                                                        rules.overlay().stream(),
+                                                        Stream.of(rules.nodes()))
+                                                .toList())))
+                .flatMap(it -> it)
+                .toList();
     }
 
-    @Override
-    public @Nullable String obstruction(int port) {
-        return PortCheck.complaint(PortCheck.tunnel(port));
-    }
-
-    @Override
-    public @Nullable String deafness(IpPrefix nodes) {
-        return PortCheck.complaint(List.of(PortCheck.agent(nodes)));
+    private static Stream<Finding> finding(ProblemCode code, @Nullable String line) {
+        return Stream.ofNullable(line)
+                .map(it -> it.split("; ", 2))
+                .map(it -> code.of(it[0], it[1]));
     }
 
     @Override

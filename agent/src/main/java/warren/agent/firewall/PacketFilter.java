@@ -6,11 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import warren.net.IpPrefix;
+import warren.control.Finding;
 
 /// What the agent asks of the host's packet filters: to guard the overlay network, and to let it
-/// through the filters of others. Confined to the reconcile loop, except for [#complaint],
-/// [#obstruction] and [#deafness].
+/// through the filters of others. Confined to the reconcile loop, except for [#drops].
 public interface PacketFilter extends AutoCloseable {
     /// Finds out whether this machine can have a guard, and changes nothing.
     ///
@@ -41,22 +40,8 @@ public interface PacketFilter extends AutoCloseable {
     /// Whether the rules of [#open] hold in filters whose changes nobody is told of.
     boolean isOpen();
 
-    /// Says what to do where the host drops all new connections between containers; null where it
-    /// does not, or none came. Called on any thread.
-    ///
-    /// @param overlay the prefixes of containers and nodes
-    @Nullable String complaint(List<IpPrefix> overlay);
-
-    /// Says what to do where the host drops the tunnel's own datagrams; null where it does not, or
-    /// none came. Called on any thread.
-    ///
-    /// @param port the tunnel's UDP port
-    @Nullable String obstruction(int port);
-
-    /// The same of what other nodes' agents send to this one through the tunnel.
-    ///
-    /// @param nodes the prefix of all node addresses
-    @Nullable String deafness(IpPrefix nodes);
+    /// What this host's packet filters drop although it is needed. Called on any thread.
+    List<Finding> drops();
 
     /// Takes away all that was set.
     void remove() throws IOException;

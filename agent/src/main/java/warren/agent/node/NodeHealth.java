@@ -12,7 +12,6 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.report.Connections;
 import warren.agent.report.Mistaken;
 import warren.agent.report.UnequalTrust;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.PeerCount;
@@ -30,8 +29,9 @@ final class NodeHealth {
     Status status(List<Finding> first) {
         List<Finding> problems = new ArrayList<>(first);
         problems.addAll(parts.reconciler.problems()); // they may explain why peers do not answer
-        Stream.ofNullable(parts.filter.complaint(NodeAddress.inside(parts.node.cluster())))
-                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_FORWARDING, line)));
+        parts.filter.drops().stream()
+                .filter(it -> !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(it))
+                .forEach(problems::add);
         problems.addAll(parts.report.formatProblems());
         Set<NodeRecord> apart = apart();
         Connections connections = parts.report.connections().without(apart);
@@ -82,10 +82,9 @@ final class NodeHealth {
     private List<Finding> silence(Connections connections) {
         int port = parts.config.tunnelPort();
         List<Finding> problems = new ArrayList<>();
-        Stream.ofNullable(parts.filter.obstruction(port))
-                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_TUNNEL, line)));
-        Stream.ofNullable(parts.filter.deafness(NodeAddress.nodes(parts.node.cluster().id())))
-                .forEach(line -> problems.add(split(ProblemCode.FIREWALL_DROPS_GOSSIP, line)));
+        parts.filter.drops().stream()
+                .filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)
+                .forEach(problems::add);
         connections
                 .problems(port)
                 .forEach(line -> problems.add(split(ProblemCode.PEER_UNREACHABLE, line)));

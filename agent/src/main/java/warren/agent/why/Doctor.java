@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftFeature;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
@@ -65,14 +65,14 @@ final class Doctor {
                 step(
                         here,
                         "UDP " + parts.config().tunnelPort(),
-                        parts.filter().obstruction(parts.config().tunnelPort()),
+                        dropped(ProblemCode.FIREWALL_DROPS_TUNNEL),
                         "this host's firewall allows it"));
         String tunnel = parts.host().tunnel().interfaceName();
         steps.add(
                 step(
                         here,
                         tunnel,
-                        parts.filter().deafness(NodeAddress.nodes(parts.cluster().id())),
+                        dropped(ProblemCode.FIREWALL_DROPS_GOSSIP),
                         "this host's firewall accepts what other nodes send through the tunnel"));
         steps.addAll(witnesses(here));
         steps.add(nat(here));
@@ -81,7 +81,7 @@ final class Doctor {
                 step(
                         here,
                         "forwarding",
-                        parts.filter().complaint(NodeAddress.inside(parts.cluster())),
+                        dropped(ProblemCode.FIREWALL_DROPS_FORWARDING),
                         "this host's firewall lets containers reach each other"));
         steps.add(mtu(here));
         steps.addAll(parts.dns().get());
@@ -295,5 +295,13 @@ final class Doctor {
                                 + " the underlay MTU to 1360 or more"
                         : null,
                 path + (questioner.connected().size() > 1 ? ", the lowest of all paths" : ""));
+    }
+
+    private @Nullable String dropped(ProblemCode code) {
+        return parts.filter().drops().stream()
+                .filter(code::matches)
+                .map(Finding::line)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -12,6 +12,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.path.OwnNat;
 import warren.agent.path.PathNews;
+import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
@@ -59,14 +60,14 @@ final class Lookout {
             }
         }
         String name = parts.gossip().view().own().name();
-        String forwarding = parts.filter().complaint(NodeAddress.inside(parts.cluster()));
+        String forwarding = dropped(ProblemCode.FIREWALL_DROPS_FORWARDING);
         SideChecks checks =
                 new SideChecks(
                         name,
                         problems(forwarding),
                         parts.clock().get(),
-                        parts.filter().obstruction(parts.config().tunnelPort()),
-                        parts.filter().deafness(NodeAddress.nodes(parts.cluster().id())),
+                        dropped(ProblemCode.FIREWALL_DROPS_TUNNEL),
+                        dropped(ProblemCode.FIREWALL_DROPS_GOSSIP),
                         forwarding,
                         peer == null ? null : nat(parts.reconciler().paths()),
                         routes,
@@ -178,5 +179,13 @@ final class Lookout {
         return received > contact.rxBytes()
                 ? 0L
                 : (Long) Duration.between(contact.sinceNews(), parts.host().instant()).toSeconds();
+    }
+
+    private @Nullable String dropped(ProblemCode code) {
+        return parts.filter().drops().stream()
+                .filter(code::matches)
+                .map(Finding::line)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -11,7 +11,7 @@ import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.VxlanDevice;
-import warren.net.IpPrefix;
+import warren.control.Finding;
 
 /// The packet filter of a host in memory that has no rules of its own.
 public final class MemoryFilter implements PacketFilter {
@@ -101,18 +101,8 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public @Nullable String complaint(List<IpPrefix> overlay) {
-        return null;
-    }
-
-    @Override
-    public @Nullable String obstruction(int port) {
-        return null;
-    }
-
-    @Override
-    public @Nullable String deafness(IpPrefix nodes) {
-        return null;
+    public List<Finding> drops() {
+        return List.of();
     }
 
     @Override
