@@ -128,6 +128,7 @@ public record AgentConfig(
                         default -> withRelay(relayLimit(value));
                     };
             case "serve" -> withServed(value);
+            case "allow-overlap" -> withServices(services.withAllowOverlap(word));
             case "dns-ipv6" -> withServices(services.withDnsIpv6(word));
             case "docker-socket" -> withServices(services.withDockerSocket(value));
             case "key-rotation" -> withServices(services.withKeyRotation(word));

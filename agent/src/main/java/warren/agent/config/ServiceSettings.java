@@ -15,6 +15,7 @@ import warren.control.Durations;
 /// Not a record, so that adding a setting changes no public constructor.
 public final class ServiceSettings {
 
+    private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String DNS_IPV6 = "dns-ipv6";
     private static final String DOCKER_SOCKET = "docker-socket";
     private static final String KEY_ROTATION = "key-rotation";
@@ -24,6 +25,8 @@ public final class ServiceSettings {
     public static final ServiceSettings DEFAULTS =
             new ServiceSettings(
                     Map.of(
+                            ALLOW_OVERLAP,
+                            false,
                             DNS_IPV6,
                             Ipv6Answers.AUTO,
                             KEY_ROTATION,
@@ -54,6 +57,21 @@ public final class ServiceSettings {
     /// The age at which this node replaces the cluster secret; empty if only on request.
     public Optional<Duration> secretRotation() {
         return interval(SECRET_ROTATION);
+    }
+
+    /// Whether routes of this host may overlap the overlay network.
+    public boolean allowOverlap() {
+        return Objects.equals(values.get(ALLOW_OVERLAP), true);
+    }
+
+    ServiceSettings withAllowOverlap(String value) {
+        return with(
+                ALLOW_OVERLAP,
+                switch (value) {
+                    case "on" -> true;
+                    case "off" -> false;
+                    default -> throw new IllegalArgumentException("expected on or off");
+                });
     }
 
     ServiceSettings withKeyRotation(String value) {

@@ -16,6 +16,7 @@ final class SettingNames {
                     "tunnel",
                     "relay",
                     "serve",
+                    "allow-overlap",
                     "dns-ipv6",
                     "docker-socket",
                     "key-rotation",

@@ -113,6 +113,7 @@ public final class LinuxHost implements Host {
                                 NetworkMonitor.Topic.LINKS,
                                 NetworkMonitor.Topic.ADDRESSES,
                                 NetworkMonitor.Topic.ROUTES,
+                                NetworkMonitor.Topic.RULES,
                                 NetworkMonitor.Topic.NEIGHBOURS));
         start("kernel-events", () -> receive(monitor, changed));
         return monitor::close;

@@ -5,6 +5,7 @@ import warren.linux.route.AssignedAddress;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.NewLink;
 import warren.linux.route.Route;
+import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 
 /// One change of the network stack. Immutable.
@@ -30,6 +31,10 @@ public sealed interface Change {
     record ReplaceRoute(Route route) implements Change {}
 
     record DeleteRoute(Route route) implements Change {}
+
+    record AddRule(RuleEntry rule) implements Change {}
+
+    record DeleteRule(RuleEntry rule) implements Change {}
 
     /// Adds a peer, or changes where it is.
     record SetPeer(VxlanPeer peer) implements Change {}

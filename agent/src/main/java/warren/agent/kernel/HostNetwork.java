@@ -116,10 +116,18 @@ public final class HostNetwork {
         return link.chars().noneMatch(it -> it <= ' ' || "\"\\*\ufffd".indexOf(it) >= 0);
     }
 
-    /// Links to the outside, by name.
+    private boolean isOtherVpn(Link link) {
+        return link.up()
+                && !Snapshot.isOurs(link)
+                && TUNNEL_KINDS.contains(String.valueOf(link.kind()))
+                && !"dummy".equals(link.kind())
+                && !isInner(link);
+    }
+
+    /// Links to the outside, by name, including those of other VPNs.
     public List<String> uplinks() {
         return snapshot.links().stream()
-                .filter(link -> isUnderlay(link) && link.master() == 0)
+                .filter(link -> (isUnderlay(link) || isOtherVpn(link)) && link.master() == 0)
                 .map(Link::name)
                 .filter(HostNetwork::isPlainName) // never forward on a link that cannot be filtered
                 .toList();
@@ -213,13 +221,26 @@ public final class HostNetwork {
     /// addresses with `network`; or null. The default route and Warren's own do not count, nor do
     /// addresses of Warren's own links.
     public @Nullable Route overlap(IpPrefix network) {
-        return snapshot.routes().stream()
-                .filter(route -> route.protocol() != RtnetlinkConstants.RTPROT_WARREN)
-                .filter(route -> isLookedUp(route) && !isOnOurLink(route))
-                .filter(route -> route.destination().length() > 0)
-                .filter(route -> route.destination().overlaps(network))
+        return foreignRoutes(network).stream()
+                .filter(route -> !isDefault(route))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Other programs' routes that cover any part of `network`, including default routes.
+    List<Route> foreignRoutes(IpPrefix network) {
+        return snapshot.routes().stream()
+                .filter(route -> route.protocol() != RtnetlinkConstants.RTPROT_WARREN)
+                .filter(route -> route.destination().overlaps(network))
+                .filter(route -> route.type() != Route.Type.THROW)
+                .filter(route -> isLookedUp(route) && !isOnOurLink(route))
+                .toList();
+    }
+
+    /// VPNs split the default route into parts such as `0.0.0.0/1` and `128.0.0.0/1`. No actual
+    /// network is wider than a /8.
+    static boolean isDefault(Route route) {
+        return route.destination().length() < 8;
     }
 
     /// Nothing is sent by the routes of a table to which no rule leads.
@@ -233,7 +254,7 @@ public final class HostNetwork {
                                                 && rule.table() == route.table());
     }
 
-    private boolean isOnOurLink(Route route) {
+    boolean isOnOurLink(Route route) {
         Link link = snapshot.link(route.link());
         return link != null && Snapshot.isOurs(link);
     }

@@ -2,8 +2,10 @@
 package warren.agent.kernel;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.linux.route.Route;
+import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 
@@ -21,6 +23,9 @@ public interface Kernel extends AutoCloseable {
     /// The route that a packet from this host to an address takes now, by all rules and tables;
     /// null where there is none.
     @Nullable Route routeTo(IpAddress address) throws IOException;
+
+    /// The policy rules, in order for each family; none if the kernel lacks policy routing.
+    List<RuleEntry> rules() throws IOException;
 
     /// Makes one change. Making it again changes nothing.
     void apply(Change change) throws IOException;

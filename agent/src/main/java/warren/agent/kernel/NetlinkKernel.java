@@ -20,6 +20,7 @@ import warren.linux.route.RouteFilter;
 import warren.linux.route.Rtnetlink;
 import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
+import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
@@ -45,8 +46,12 @@ public final class NetlinkKernel implements Kernel {
 
     @Override
     public void removeObsoleteRules() throws IOException {
-        for (Rule rule : rtnetlink.rules(Family.INET6)) {
-            if (OBSOLETE_PRIORITIES.contains(rule.priority())) {
+        for (RuleEntry entry : rules()) {
+            Rule rule = entry.rule();
+            if (rule.family() == Family.INET6
+                    && entry.protocol() == RtnetlinkConstants.RTPROT_WARREN
+                    && !PolicyRules.isOurs(entry)
+                    && OBSOLETE_PRIORITIES.contains(rule.priority())) {
                 rtnetlink.ruleDelete(
                         Family.INET6, rule.priority(), RtnetlinkConstants.RTPROT_WARREN);
             }
@@ -55,11 +60,23 @@ public final class NetlinkKernel implements Kernel {
 
     @Override
     public Snapshot everything() throws IOException {
-        List<Rule> rules = new ArrayList<>();
+        return snapshot(
+                RtnetlinkConstants.RT_TABLE_UNSPEC, rules().stream().map(RuleEntry::rule).toList());
+    }
+
+    @Override
+    public List<RuleEntry> rules() throws IOException {
+        List<RuleEntry> rules = new ArrayList<>();
         for (Family family : Family.values()) {
-            rules.addAll(rtnetlink.rules(family));
+            try {
+                rules.addAll(rtnetlink.ruleEntries(family));
+            } catch (NetlinkException e) {
+                if (e.errno() != Errno.EOPNOTSUPP && e.errno() != Errno.EAFNOSUPPORT) {
+                    throw e;
+                }
+            }
         }
-        return snapshot(RtnetlinkConstants.RT_TABLE_UNSPEC, rules);
+        return rules;
     }
 
     @Override
@@ -106,6 +123,8 @@ public final class NetlinkKernel implements Kernel {
             case Change.AddRoute(var route) -> addRoute(route);
             case Change.ReplaceRoute(var route) -> rtnetlink.routeReplace(route);
             case Change.DeleteRoute(var route) -> rtnetlink.routeDelete(route);
+            case Change.AddRule(var rule) -> rtnetlink.ruleAdd(rule);
+            case Change.DeleteRule(var rule) -> rtnetlink.ruleDelete(rule);
             case Change.SetPeer(var peer) -> {
                 rtnetlink.fdbReplace(fdbEntry(peer));
                 rtnetlink.neighbourReplace(neighbour(peer));

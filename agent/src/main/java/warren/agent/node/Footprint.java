@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.net.SocketException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.firewall.PacketFilter;
@@ -11,6 +12,7 @@ import warren.agent.kernel.Change;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
+import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.Wish;
 import warren.agent.problem.ProblemCode;
@@ -73,6 +75,9 @@ final class Footprint {
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
             for (Change change : KernelPlan.changes(Wish.nothing(), left, kernel)) {
+                kernel.apply(change);
+            }
+            for (Change change : PolicyRules.changes(List.of(), kernel.rules())) {
                 kernel.apply(change);
             }
             for (Change change : Forwarding.off(left, kernel)) {

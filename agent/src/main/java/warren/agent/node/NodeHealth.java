@@ -8,6 +8,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import warren.agent.firewall.NftFeature;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.PolicyRules;
+import warren.agent.kernel.RouteChecks;
 import warren.agent.problem.ProblemCode;
 import warren.agent.report.Connections;
 import warren.agent.report.Mistaken;
@@ -32,6 +35,7 @@ final class NodeHealth {
         parts.filter.drops().stream()
                 .filter(it -> !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(it))
                 .forEach(problems::add);
+        problems.addAll(routes());
         problems.addAll(parts.report.formatProblems());
         Set<NodeRecord> apart = apart();
         Connections connections = parts.report.connections().without(apart);
@@ -111,6 +115,20 @@ final class NodeHealth {
             return List.of(
                     ProblemCode.AGENT_STALLED.of(
                             "gossip does not answer: " + e.getMessage(), "restart the agent"));
+        }
+    }
+
+    private List<Finding> routes() {
+        try (Kernel kernel = parts.host.openKernel()) {
+            return RouteChecks.problems(
+                    kernel,
+                    PolicyRules.prefixes(parts.node.cluster()),
+                    parts.config.services().allowOverlap() || parts.files.isOverlapAllowed());
+        } catch (IOException e) {
+            return List.of(
+                    ProblemCode.RECONCILE_FAILED.of(
+                            "cannot read this host's routes: " + e.getMessage(),
+                            "restart the agent"));
         }
     }
 }

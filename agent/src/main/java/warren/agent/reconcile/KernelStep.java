@@ -23,6 +23,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.Wish;
 import warren.agent.member.Ownership;
@@ -170,6 +171,9 @@ final class KernelStep {
         if (wish == null && parts.node().cluster().network().flat()) {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
+        apply(
+                PolicyRules.changes(PolicyRules.prefixes(parts.node().cluster()), kernel.rules()),
+                found);
         removeStrayLinks(snapshot);
         isolate(snapshot, found);
         Wish next = network(facts, ways, now, snapshot).wish();

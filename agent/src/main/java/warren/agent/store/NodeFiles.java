@@ -57,6 +57,7 @@ import warren.net.PublicKey;
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists where Docker is served        | `docker enable`         |
 /// | `cni`             | empty; exists where CNI is enabled          | `cni enable`            |
+/// | `allow-overlap`   | empty; exists after `--allow-overlap`       | init, join              |
 /// | `invitations`     | issued invitations and their uses           | invite, redemption      |
 /// | `pending-join`    | the identity that redeemed an invitation    | join                    |
 /// | `pending-peers`   | members not met since the migration         | migration, gossip loop  |
@@ -92,6 +93,7 @@ public final class NodeFiles {
     private static final String INTERFACE = "interface";
     private static final String DOCKER = "docker";
     private static final String CNI = "cni";
+    private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String PENDING_PEERS = "pending-peers";
     private static final String FLAT_OVERLAY = "flat-overlay";
 
@@ -302,6 +304,7 @@ public final class NodeFiles {
                         INTERFACE,
                         DOCKER,
                         CNI,
+                        ALLOW_OVERLAP,
                         PENDING_PEERS,
                         FLAT_OVERLAY,
                         MIGRATING,
@@ -343,6 +346,14 @@ public final class NodeFiles {
 
     public void enableCni(boolean enabled) throws IOException {
         mark(CNI, enabled);
+    }
+
+    public boolean isOverlapAllowed() {
+        return Files.exists(directory.path(ALLOW_OVERLAP));
+    }
+
+    public void allowOverlap(boolean allowed) throws IOException {
+        mark(ALLOW_OVERLAP, allowed);
     }
 
     private void mark(String name, boolean there) throws IOException {

@@ -24,6 +24,7 @@ final class ConfigFileTest {
         {"join-port", "51901"},
         {"tunnel", "userspace", "UserSpace"},
         {"relay", "off", "false", "No", "disabled"},
+        {"allow-overlap", "on", "TRUE", "yes"},
         {"dns-ipv6", "on", "TRUE", "yes"},
         {"serve", "80,443", "[80, 443]", "80; 443,"},
         {"key-rotation", "12h", "12 H"},

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import warren.linux.route.AssignedAddress;
+import warren.linux.route.Family;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Route;
 import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
+import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// A network stack in memory that says its state in the words of `ip` and `sysctl`, so that anyone
 /// who knows Linux can judge a test's expectation.
@@ -23,7 +26,7 @@ public final class FakeKernel implements Kernel {
     private final List<Link> links = new ArrayList<>();
     private final List<AssignedAddress> addresses = new ArrayList<>();
     private final List<Route> routes = new ArrayList<>();
-    private final List<Rule> rules = new ArrayList<>();
+    private final List<RuleEntry> rules = new ArrayList<>();
     private final List<VxlanPeer> peers = new ArrayList<>();
     private final Map<String, Integer> settings = new HashMap<>();
     private int changes;
@@ -92,7 +95,13 @@ public final class FakeKernel implements Kernel {
 
     /// Puts a rule there, as an administrator would.
     public void rule(Rule rule) {
-        rules.add(rule);
+        String any = rule.family() == Family.INET ? "0.0.0.0/0" : "::/0";
+        rules.add(new RuleEntry(rule, IpPrefix.parse(any), 0));
+    }
+
+    @Override
+    public List<RuleEntry> rules() {
+        return List.copyOf(rules);
     }
 
     public void deleteOurRoutes() {
@@ -107,7 +116,8 @@ public final class FakeKernel implements Kernel {
 
     @Override
     public Snapshot snapshot() {
-        return new Snapshot(links, addresses, routes, rules, peers);
+        return new Snapshot(
+                links, addresses, routes, rules.stream().map(RuleEntry::rule).toList(), peers);
     }
 
     @Override
@@ -144,6 +154,8 @@ public final class FakeKernel implements Kernel {
                 routes.add(route);
             }
             case Change.DeleteRoute(var route) -> routes.remove(route);
+            case Change.AddRule(var rule) -> rules.add(rule);
+            case Change.DeleteRule(var rule) -> rules.remove(rule);
             case Change.SetPeer(var peer) -> {
                 peers.removeIf(other -> other.gateway().equals(peer.gateway()));
                 peers.add(peer);

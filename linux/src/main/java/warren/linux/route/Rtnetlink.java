@@ -203,6 +203,36 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ENOENT);
     }
 
+    @CanIgnoreReturnValue
+    public boolean ruleDelete(RuleEntry rule) throws IOException {
+        return delete(
+                "rule delete " + rule.destination(),
+                RtnetlinkConstants.RTM_DELRULE,
+                RuleCodec.encode(rule),
+                Errno.ENOENT);
+    }
+
+    /// Adds a rule that ignores routes wider than its destination (`suppress_prefixlength`).
+    public void ruleAdd(RuleEntry rule) throws IOException {
+        execute(
+                "rule add " + rule.destination(),
+                RtnetlinkConstants.RTM_NEWRULE,
+                CREATE,
+                RuleCodec.encode(rule)
+                        .u32(
+                                RtnetlinkConstants.FRA_SUPPRESS_PREFIXLEN,
+                                rule.destination().length() - 1));
+    }
+
+    /// The rules in the order in which the kernel tries them.
+    public List<RuleEntry> ruleEntries(Family family) throws IOException {
+        return list(
+                "rule",
+                RtnetlinkConstants.RTM_GETRULE,
+                RuleCodec.query(family),
+                RuleCodec::decodeEntry);
+    }
+
     public List<Rule> rules(Family family) throws IOException {
         return list(
                 "rule", RtnetlinkConstants.RTM_GETRULE, RuleCodec.query(family), RuleCodec::decode);

@@ -75,7 +75,10 @@ public final class RtnetlinkConstants {
     public static final int RTPROT_BOOT = 3;
     public static final int RTPROT_STATIC = 4;
 
+    static final int FIB_RULE_INVERT = 2;
+    static final int FRA_DST = 1;
     static final int FRA_PRIORITY = 6;
+    static final int FRA_SUPPRESS_PREFIXLEN = 14;
     static final int FRA_TABLE = 15;
     static final int FRA_PROTOCOL = 21;
 

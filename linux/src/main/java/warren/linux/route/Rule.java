@@ -2,7 +2,7 @@
 package warren.linux.route;
 
 /// A rule of policy routing: what the kernel does with the packets it selects. The selection itself
-/// is left out, since no caller needs it. Immutable.
+/// is left out; [RuleEntry] has the destination. Immutable.
 ///
 /// @param priority rules apply in ascending order
 /// @param table the routing table to use with `LOOKUP`, else 0
