@@ -9,14 +9,22 @@ import warren.control.Membership;
 /// `warren init`: makes this node the first of a new cluster.
 final class InitCommand {
     private static final Option NETWORK =
-            Option.valued("--network", "CIDR", "overlay network range (default: 10.100.0.0/16)");
+            Option.valued(
+                    "--network",
+                    "CIDR",
+                    "overlay network range (default: 10.100.0.0/16, or another free range)");
 
     static final Verb VERB =
             new Verb(
                     "init",
                     "create a cluster with this node as its first member",
                     List.of(),
-                    List.of(Option.NAME, NETWORK, Option.ENDPOINT, Option.JSON),
+                    List.of(
+                            Option.NAME,
+                            NETWORK,
+                            Option.ENDPOINT,
+                            Option.ALLOW_OVERLAP,
+                            Option.JSON),
                     InitCommand::run);
 
     private InitCommand() {}
@@ -26,7 +34,8 @@ final class InitCommand {
                 new InitRequest(
                         words.value(Option.NAME),
                         words.value(NETWORK),
-                        words.values(Option.ENDPOINT));
+                        words.values(Option.ENDPOINT),
+                        words.has(Option.ALLOW_OVERLAP));
         Membership membership = console.client().init(request);
         if (words.has(Option.JSON)) {
             console.out().println(membership.jsonText());

@@ -29,7 +29,7 @@ final class JoinCommand {
                     "join",
                     "join a cluster with an invitation or token, read from stdin (-) or a file",
                     List.of("-|FILE"),
-                    List.of(Option.NAME, Option.ENDPOINT, WAIT, Option.JSON),
+                    List.of(Option.NAME, Option.ENDPOINT, WAIT, Option.ALLOW_OVERLAP, Option.JSON),
                     JoinCommand::run);
 
     private JoinCommand() {}
@@ -45,7 +45,11 @@ final class JoinCommand {
         }
         String token = new TokenSource(console).read(source);
         JoinRequest request =
-                new JoinRequest(token, words.value(Option.NAME), words.values(Option.ENDPOINT));
+                new JoinRequest(
+                        token,
+                        words.value(Option.NAME),
+                        words.values(Option.ENDPOINT),
+                        words.has(Option.ALLOW_OVERLAP));
         Membership membership;
         try (Interruption _ =
                 new Interruption(() -> console.complain(interrupted(console, wait)))) {

@@ -7,11 +7,20 @@ import org.jspecify.annotations.Nullable;
 /// `warren init`: make this node the first of a new cluster.
 ///
 /// @param name the node's name; null for the host's name
-/// @param network the overlay network in CIDR notation; null for `10.100.0.0/16`
+/// @param network the overlay network in CIDR notation; null for a free range
 /// @param endpoints `HOST[:PORT]` where other nodes reach this one; empty for the host's own
 ///     addresses
-public record InitRequest(@Nullable String name, @Nullable String network, List<String> endpoints)
+/// @param allowOverlap whether host routes may overlap the overlay network
+public record InitRequest(
+        @Nullable String name,
+        @Nullable String network,
+        List<String> endpoints,
+        boolean allowOverlap)
         implements Message {
+    public InitRequest(@Nullable String name, @Nullable String network, List<String> endpoints) {
+        this(name, network, endpoints, false);
+    }
+
     public InitRequest {
         endpoints = List.copyOf(endpoints);
     }

@@ -12,8 +12,14 @@ import warren.control.text.TokenText;
 /// @param name the node's name; null for the host's name
 /// @param endpoints `HOST[:PORT]` where other nodes reach this one; empty for the host's own
 ///     addresses
-public record JoinRequest(String token, @Nullable String name, List<String> endpoints)
+/// @param allowOverlap whether host routes may overlap the overlay network
+public record JoinRequest(
+        String token, @Nullable String name, List<String> endpoints, boolean allowOverlap)
         implements Message {
+    public JoinRequest(String token, @Nullable String name, List<String> endpoints) {
+        this(token, name, endpoints, false);
+    }
+
     public JoinRequest {
         token = TokenText.clean(token);
         endpoints = List.copyOf(endpoints);

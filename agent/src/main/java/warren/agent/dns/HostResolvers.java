@@ -16,7 +16,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.net.IpAddress;
 
 /// The name servers in the host's `resolv.conf` files.
-final class HostResolvers {
+public final class HostResolvers {
     /// With systemd-resolved it names 127.0.0.53, which knows which domain each link resolves.
     private static final Path FILE = Path.of("/etc/resolv.conf");
 
@@ -39,7 +39,7 @@ final class HostResolvers {
     }
 
     /// The IPv4 servers that an engine copies into a container's `resolv.conf`.
-    static List<IpAddress> ofContainers() throws IOException {
+    public static List<IpAddress> ofContainers() throws IOException {
         return Stream.concat(read(FILE).stream(), read(SYSTEMD_FILE).stream())
                 .filter(server -> !server.isLoopbackAddress() && !server.isAnyLocalAddress())
                 .map(IpAddress::of)

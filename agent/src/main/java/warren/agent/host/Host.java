@@ -14,6 +14,7 @@ import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.TcpConnections;
 import warren.agent.loop.Loop;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
@@ -50,6 +51,12 @@ public interface Host extends InstantSource {
     Tunnel tunnel();
 
     Kernel openKernel() throws IOException;
+
+    /// The established TCP connections.
+    List<TcpConnections.Connection> connections() throws IOException;
+
+    /// The IPv4 DNS servers in use, including those behind systemd-resolved.
+    List<IpAddress> dnsServers() throws IOException;
 
     PacketFilter openFilter(Path runDirectory);
 

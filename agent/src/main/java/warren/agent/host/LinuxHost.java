@@ -24,11 +24,13 @@ import warren.agent.container.Plug;
 import warren.agent.container.VethPlug;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
+import warren.agent.dns.HostResolvers;
 import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
+import warren.agent.kernel.TcpConnections;
 import warren.agent.loop.Loop;
 import warren.agent.loop.ThreadLoop;
 import warren.agent.process.ProcessStarter;
@@ -228,5 +230,15 @@ public final class LinuxHost implements Host {
     @Override
     public void refuseTakenTunnelPort(int port) throws IOException {
         new DatagramSocket(port).close();
+    }
+
+    @Override
+    public List<TcpConnections.Connection> connections() throws IOException {
+        return TcpConnections.established();
+    }
+
+    @Override
+    public List<IpAddress> dnsServers() throws IOException {
+        return HostResolvers.ofContainers();
     }
 }

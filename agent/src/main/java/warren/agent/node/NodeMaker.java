@@ -13,6 +13,7 @@ import warren.agent.host.Host;
 import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.RangeCheck;
 import warren.agent.kernel.Snapshot;
 import warren.agent.keys.KeyRotation;
 import warren.agent.member.JoinDialer;
@@ -41,7 +42,6 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.Problem;
 import warren.control.RefusedException;
-import warren.linux.route.Route;
 import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -56,6 +56,7 @@ final class NodeMaker {
     private final AgentConfig config;
     private final NodeFiles files;
     private final Snapshot snapshot;
+    private RangeCheck ranges;
     private @Nullable Attempt attempt;
 
     /// @param last what [#unanswered()] of the previous maker returned
@@ -66,6 +67,12 @@ final class NodeMaker {
         this.host = host;
         this.files = files;
         this.snapshot = kernel.everything();
+        this.ranges =
+                new RangeCheck(
+                        snapshot,
+                        host.connections(),
+                        host.dnsServers(),
+                        config.services().allowOverlap());
     }
 
     /// The identity with which this machine tried to join a cluster.
@@ -84,11 +91,14 @@ final class NodeMaker {
     record Made(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
 
     Made first(InitRequest request) throws IOException {
-        OverlayNetwork network = network(request.network());
-        String overlap = overlap(network);
-        if (overlap != null) {
-            throw new RefusedException(new Problem(overlap, "choose another with --network"));
+        ranges = ranges.orAllowing(request.allowOverlap());
+        String wanted = request.network();
+        OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
+        Problem refusal = ranges.refusal(network.prefix(), "choose another with --network");
+        if (refusal != null) {
+            throw new RefusedException(refusal);
         }
+        files.allowOverlap(request.allowOverlap());
         ClusterId cluster = ClusterId.random(host.random());
         ClusterSecret secret = ClusterSecret.random(host.random());
         String name = name(request.name());
@@ -112,8 +122,10 @@ final class NodeMaker {
     }
 
     Made joining(JoinRequest request) throws IOException {
+        ranges = ranges.orAllowing(request.allowOverlap());
         boolean invited = Invitation.hasPrefix(request.token());
         JoinToken token = invited ? redeem(request) : token(request.token());
+        files.allowOverlap(request.allowOverlap());
         try {
             return joining(token, settings(request, token.seeds()));
         } catch (JoinDialer.NotJoinedException e) {
@@ -225,9 +237,9 @@ final class NodeMaker {
         }
     }
 
-    private static OverlayNetwork network(@Nullable String text) throws RefusedException {
+    private static OverlayNetwork network(String text) throws RefusedException {
         try {
-            return text == null ? OverlayNetwork.DEFAULT : OverlayNetwork.parse(text);
+            return OverlayNetwork.parse(text);
         } catch (IllegalArgumentException e) {
             throw new RefusedException(
                     new Problem(
@@ -254,19 +266,8 @@ final class NodeMaker {
     }
 
     private @Nullable String routeConflict(OverlayNetwork network) {
-        String overlap = overlap(network);
-        return overlap == null ? null : overlap + "; remove the route, or join another cluster";
-    }
-
-    private @Nullable String overlap(OverlayNetwork network) {
-        HostNetwork underlay = new HostNetwork(snapshot);
-        Route route = underlay.overlap(network.prefix());
-        return route == null
-                ? null
-                : "the overlay network "
-                        + network
-                        + " overlaps this host's route "
-                        + underlay.describe(route);
+        Problem refusal = ranges.refusal(network.prefix(), "join a cluster with another range");
+        return refusal == null ? null : refusal.line();
     }
 
     private List<HostPort> endpoints(List<String> texts) throws RefusedException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.TcpConnections;
 import warren.agent.loop.Loop;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.gossip.Gossip;
@@ -327,4 +329,14 @@ public final class MemoryHost implements Host {
 
     @Override
     public void refuseTakenTunnelPort(int port) {}
+
+    @Override
+    public List<TcpConnections.Connection> connections() {
+        return List.of();
+    }
+
+    @Override
+    public List<IpAddress> dnsServers() {
+        return List.of();
+    }
 }

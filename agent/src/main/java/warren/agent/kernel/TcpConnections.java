@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.kernel;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import warren.net.IpAddress;
+
+/// Reads the established TCP connections of this network namespace. The kernel documents the format
+/// in `Documentation/networking/proc_net_tcp.rst`.
+public final class TcpConnections {
+    private static final String ESTABLISHED = "01";
+
+    private TcpConnections() {}
+
+    public record Connection(IpAddress local, int localPort, IpAddress remote) {}
+
+    public static List<Connection> established() throws IOException {
+        List<Connection> all = new ArrayList<>();
+        for (String name : List.of("tcp", "tcp6")) {
+            Path file = Path.of("/proc/thread-self/net", name);
+            if (Files.exists(file)) {
+                try (Stream<String> lines = Files.lines(file)) {
+                    all.addAll(parse(lines));
+                }
+            }
+        }
+        return all;
+    }
+
+    static List<Connection> parse(Stream<String> lines) {
+        return lines.map(line -> line.strip().split("[ :]+", 7))
+                .filter(fields -> fields.length > 5 && fields[5].equals(ESTABLISHED))
+                .map(
+                        fields ->
+                                new Connection(
+                                        address(fields[1]),
+                                        HexFormat.fromHexDigits(fields[2]),
+                                        address(fields[3])))
+                .toList();
+    }
+
+    /// Each 32-bit word is printed in host byte order. An IPv4-mapped address becomes IPv4.
+    private static IpAddress address(String hex) {
+        ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
+        for (int i = 0; i < hex.length(); i += 8) {
+            bytes.putInt(HexFormat.fromHexDigits(hex, i, i + 8));
+        }
+        IpAddress address = IpAddress.of(bytes.array());
+        return address.high() == 0 && address.low() >>> 32 == 0xffff
+                ? IpAddress.v4((int) address.low())
+                : address;
+    }
+}

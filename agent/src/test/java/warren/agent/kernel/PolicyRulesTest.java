@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import warren.linux.route.Family;
+import warren.linux.route.Rule;
+import warren.net.IpPrefix;
+
+class PolicyRulesTest {
+    private static final List<IpPrefix> OVERLAY = List.of(IpPrefix.parse("10.100.0.0/16"));
+    private final FakeKernel kernel = new FakeKernel();
+
+    private void lookup(int priority, int table) {
+        kernel.rule(new Rule(Family.INET, priority, Rule.Action.LOOKUP, table));
+    }
+
+    private List<Integer> reconcile(List<IpPrefix> prefixes) {
+        PolicyRules.changes(prefixes, kernel.rules()).forEach(kernel::apply);
+        assertEquals(List.of(), PolicyRules.changes(prefixes, kernel.rules()));
+        return kernel.rules().stream()
+                .filter(PolicyRules::isOurs)
+                .map(entry -> entry.rule().priority())
+                .toList();
+    }
+
+    @Test
+    void addsNothingWithoutPolicyRoutingOrForeignRules() {
+        assertEquals(List.of(), reconcile(OVERLAY));
+        lookup(0, 255);
+        lookup(32766, 254);
+        lookup(32767, 253);
+        assertEquals(List.of(), reconcile(OVERLAY));
+    }
+
+    @Test
+    void staysAheadOfTheFirstForeignRuleUntilRemoved() {
+        lookup(5270, 52);
+        assertEquals(List.of(5269), reconcile(OVERLAY));
+        lookup(5268, 51820);
+        assertEquals(List.of(5267), reconcile(OVERLAY));
+        assertEquals(List.of(), reconcile(List.of()));
+        assertEquals(2, kernel.rules().size());
+    }
+
+    @Test
+    void staysBehindAMovedLocalRule() {
+        lookup(9, 2004);
+        lookup(100, 255);
+        lookup(5270, 52);
+        assertEquals(List.of(5269), reconcile(OVERLAY));
+    }
+}
