@@ -2,7 +2,10 @@
 package warren.cli;
 
 import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Collectors;
 import warren.control.Explanation;
+import warren.control.Finding;
 import warren.control.Step;
 
 /// Prints what was found: first the verdict, then a line for each thing that was looked at.
@@ -15,6 +18,16 @@ final class ExplanationText {
             return;
         }
         out.println(found.verdict());
+        for (Finding finding : found.findings()) {
+            boolean shown =
+                    found.verdict().contains(finding.cause())
+                            || found.steps().stream()
+                                    .anyMatch(step -> step.text().contains(finding.cause()));
+            if (!shown) {
+                out.println("problem: " + finding.line());
+            }
+        }
+        printCodes(found.findings(), out);
         if (!found.steps().isEmpty()) {
             out.println();
             Table table = new Table("", "NODE", "CHECKED", "FOUND");
@@ -22,6 +35,17 @@ final class ExplanationText {
                 table.add(mark(step.state()), step.node(), step.about(), step.text());
             }
             table.print(out);
+        }
+    }
+
+    static void printCodes(List<Finding> findings, PrintStream out) {
+        if (!findings.isEmpty()) {
+            out.println(
+                    "problem codes: "
+                            + findings.stream()
+                                    .map(Finding::code)
+                                    .distinct()
+                                    .collect(Collectors.joining(", ")));
         }
     }
 

@@ -44,6 +44,7 @@ final class StatusText {
         for (String problem : status.problems()) {
             out.println("problem: " + problem);
         }
+        ExplanationText.printCodes(status.findings(), out);
         if (node != null) {
             out.println();
             printNode(status, node, out);

@@ -8,8 +8,15 @@ import java.util.List;
 /// @param good whether everything is as it should be
 /// @param verdict one sentence: the cause, and what to do
 /// @param steps what was looked at, in order
-public record Explanation(boolean good, String verdict, List<Step> steps) implements Message {
+/// @param findings the problems found, the most relevant first
+public record Explanation(boolean good, String verdict, List<Step> steps, List<Finding> findings)
+        implements Message {
+    public Explanation(boolean good, String verdict, List<Step> steps) {
+        this(good, verdict, steps, List.of());
+    }
+
     public Explanation {
+        findings = Step.some(findings);
         verdict = Printable.of(verdict);
         steps = Step.some(steps);
     }

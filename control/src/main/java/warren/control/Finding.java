@@ -30,6 +30,10 @@ public record Finding(
 
     /// The problem as one line for people.
     public String line() {
-        return cause + "; " + remedy + (command == null ? "" : ": " + command);
+        return (node == null ? "" : "on " + node + ", ")
+                + cause
+                + "; "
+                + remedy
+                + (command == null ? "" : ": " + command);
     }
 }

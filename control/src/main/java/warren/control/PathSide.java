@@ -10,9 +10,20 @@ import org.jspecify.annotations.Nullable;
 /// @param clockMillis its clock, since 1970
 /// @param heardSeconds how long ago anything came from the other node; null if nothing ever did
 /// @param steps what it looked at on its own machine
-public record PathSide(String node, long clockMillis, @Nullable Long heardSeconds, List<Step> steps)
+/// @param findings the problems among the steps; older agents send none
+public record PathSide(
+        String node,
+        long clockMillis,
+        @Nullable Long heardSeconds,
+        List<Step> steps,
+        List<Finding> findings)
         implements Message {
+    public PathSide(String node, long clockMillis, @Nullable Long heardSeconds, List<Step> steps) {
+        this(node, clockMillis, heardSeconds, steps, List.of());
+    }
+
     public PathSide {
+        findings = Step.some(findings);
         steps = Step.some(steps);
     }
 }

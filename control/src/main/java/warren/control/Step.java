@@ -39,7 +39,7 @@ public record Step(String node, String about, State state, String text) implemen
     }
 
     /// Another node may have sent any number.
-    static List<Step> some(List<Step> steps) {
+    static <T> List<T> some(List<T> steps) {
         return steps.stream().limit(MAX_STEPS).toList();
     }
 

@@ -69,7 +69,8 @@ final class ArchitectureTest {
             agent.keys may use problem store host tunnel member
             agent.reconcile may use problem loop config store host kernel firewall path probe container tunnel member names keys
             agent.report may use problem store host path container tunnel member reconcile
-            agent.why may use problem config loop host kernel firewall path container tunnel member reconcile report
+            agent.health may use problem host firewall tunnel member
+            agent.why may use health probe problem config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.invitation may use problem api host store member

@@ -152,11 +152,7 @@ final class WhyTest {
     @Order(5)
     void theOthersFirewallDropsWhatAllSend() {
         b.machine().sh(TABLE.formatted("input", "udp dport 51820 drop"));
-        expect(
-                a,
-                null,
-                "b",
-                "does not answer, though its packets reach a; allow inbound UDP 51820");
+        expect(a, null, "b", "though its packets reach this node; allow inbound UDP 51820");
     }
 
     @Test
@@ -214,8 +210,8 @@ final class WhyTest {
     @Order(10)
     void theOthersAgentOrItsWholeMachineIsDown() {
         b.stopAgent("KILL");
-        expect(a, null, "b", "the host and tunnel of b answer, but its agent does not; start it");
+        expect(a, null, "b", "though its tunnel is up; start that agent");
         b.stopTunnel();
-        expect(a, null, "cb", "does not answer; start it, or open UDP 51820");
+        expect(a, null, "cb", "its host is up but refuses connections to Warren");
     }
 }

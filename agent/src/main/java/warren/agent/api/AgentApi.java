@@ -2,6 +2,7 @@
 package warren.agent.api;
 
 import java.io.IOException;
+import warren.control.Explanation;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
@@ -19,6 +20,11 @@ public interface AgentApi {
     Membership leave(LeaveRequest request) throws IOException;
 
     Status status() throws IOException;
+
+    /// Checks this machine, whether or not it is a node.
+    default Explanation doctor() throws IOException {
+        return node().doctor();
+    }
 
     /// Answers a call of the CNI plugin. Refusals and failures are answers too.
     ///

@@ -74,7 +74,7 @@ public final class HttpApi implements AutoCloseable {
                 .get("/v1/peers", handle(_ -> Message.json(agent.node().peers())))
                 .post("/v1/why", answer(WhyRequest.class, it -> agent.node().why(it)))
                 .post("/v1/ping", answer(NodeRequest.class, it -> agent.node().ping(it)))
-                .get("/v1/doctor", answer(() -> agent.node().doctor()))
+                .get("/v1/doctor", answer(agent::doctor))
                 .get("/v1/addresses", answer(() -> agent.node().addresses()))
                 .post("/v1/attach", answer(AttachRequest.class, it -> agent.node().attach(it)))
                 .post("/v1/detach", answer(DetachRequest.class, it -> agent.node().detach(it)))

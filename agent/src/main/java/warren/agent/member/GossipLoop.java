@@ -210,6 +210,11 @@ public final class GossipLoop implements KeyPublisher {
         return loop.call(() -> clones.present(host.nanoTime()), PATIENCE);
     }
 
+    /// See [Gossip#unanswered].
+    public Map<NodeId, Long> unanswered() throws IOException {
+        return loop.call(() -> gossip.unanswered(host.nanoTime()), PATIENCE);
+    }
+
     public List<Unreadable> unreadable() throws IOException {
         return loop.call(() -> gossip.unreadable(host.nanoTime()), PATIENCE);
     }

@@ -28,6 +28,7 @@ import warren.cluster.join.Invitation;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
+import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
@@ -108,6 +109,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tryToResume();
         } else {
             noteState(files.directory().mend());
+            node.parts().health.setStateProblem(stateProblem);
             node.parts().invitations.poll();
             node.parts().desk.open(config.joinPort());
             node.parts().pendingDialer.poll();
@@ -351,11 +353,19 @@ public final class Daemon implements AgentApi, AutoCloseable {
         Finding reason = obstacle;
         JoinedNode node = joined;
         if (node != null) {
-            return node.status(problems);
+            return node.status();
         }
         return reason == null
                 ? Status.uninitialised(List.of()).withFindings(problems)
                 : Status.failed(reason.line()).withFindings(List.of(reason));
+    }
+
+    @Override
+    public Explanation doctor() throws IOException {
+        JoinedNode node = joined;
+        return node != null
+                ? node.answers().doctor()
+                : new Preflight(host, config, footprint).examine(status().findings());
     }
 
     @Override

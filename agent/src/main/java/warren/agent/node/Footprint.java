@@ -109,7 +109,7 @@ final class Footprint {
     }
 
     /// A tunnel that already runs holds its own port, so that one is not checked.
-    private void refuseTakenTunnelPort(Snapshot snapshot) throws IOException {
+    void refuseTakenTunnelPort(Snapshot snapshot) throws IOException {
         if (snapshot.link(tunnel.interfaceName()) != null) {
             return;
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Container;
 import warren.agent.container.Plug;
+import warren.agent.health.Assessment;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
@@ -33,13 +34,12 @@ final class JoinedNode implements AutoCloseable {
 
     private final NodeParts parts;
     private final NodeAnswers answers;
-    private final NodeHealth health;
+
     private @Nullable Closeable events;
 
     private JoinedNode(NodeParts parts) {
         this.parts = parts;
         this.answers = new NodeAnswers(parts);
-        this.health = new NodeHealth(parts);
     }
 
     /// What the API asks of this node.
@@ -51,8 +51,9 @@ final class JoinedNode implements AutoCloseable {
         return parts;
     }
 
-    Status status(List<Finding> first) {
-        return health.status(first);
+    Status status() {
+        Assessment health = parts.inquiries.health().assess();
+        return parts.report.status(health.findings(), health.count(), parts.keyRotation.status());
     }
 
     /// Starts a node whose files are saved.

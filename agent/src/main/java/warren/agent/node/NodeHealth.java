@@ -4,118 +4,94 @@ package warren.agent.node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftFeature;
+import warren.agent.health.CheckResult;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.RouteChecks;
 import warren.agent.problem.ProblemCode;
-import warren.agent.report.Connections;
 import warren.agent.report.Mistaken;
 import warren.agent.report.UnequalTrust;
-import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
-import warren.control.PeerCount;
-import warren.control.Status;
 
-/// Asks each part of a node what is not as it should be, for `status`. Thread-safe.
+/// The local health checks: collects the problems of each part of a node. They send nothing and
+/// start no process. Thread-safe.
 final class NodeHealth {
     private final NodeParts parts;
+    private volatile @Nullable Finding stateProblem;
 
     NodeHealth(NodeParts parts) {
         this.parts = parts;
     }
 
-    /// @param first problems to list before those of the node
-    Status status(List<Finding> first) {
-        List<Finding> problems = new ArrayList<>(first);
-        problems.addAll(parts.reconciler.problems()); // they may explain why peers do not answer
-        parts.filter.drops().stream()
-                .filter(it -> !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(it))
-                .forEach(problems::add);
-        problems.addAll(routes());
-        problems.addAll(parts.report.formatProblems());
-        Set<NodeRecord> apart = apart();
-        Connections connections = parts.report.connections().without(apart);
-        PeerCount count = connections.count();
-        if (parts.rejoiner.outcast() != null) { // this alone explains why nobody answers
-            count = new PeerCount(count.total(), 0, 0);
-        } else if (!parts.tunnel.isStarting() && !connections.silent().isEmpty()) {
-            problems.addAll(silence(connections));
-        }
-        if (!parts.reconciler.isReachable()) {
-            problems.add(
-                    ProblemCode.NO_ENDPOINT.of(
-                            "this host has no address that other nodes can reach",
-                            "add one, or run" + " `warren leave` and join with --endpoint HOST"));
-        }
-        String deafness = parts.gossip.deafness();
-        if (parts.reconciler.problems().isEmpty() && deafness != null) {
-            problems.add(
+    void setStateProblem(@Nullable Finding problem) {
+        stateProblem = problem;
+    }
+
+    /// Likely root causes come first.
+    List<CheckResult> check() {
+        return List.of(
+                CheckResult.of("state", "the state directory is writable", stateProblem),
+                new CheckResult(
+                        "agent",
+                        "links, routes and peers are in place; WireGuard: "
+                                + parts.host.tunnel().kind(),
+                        agent()),
+                new CheckResult(
+                        "member", "no conflicts of secrets, keys, names or versions", membership()),
+                CheckResult.of(
+                        "endpoint",
+                        "this host advertises " + parts.gossip.view().own().content().endpoints(),
+                        endpoint()),
+                new CheckResult("routes", "no other route takes overlay traffic", routes()),
+                new CheckResult(
+                        "firewall", "this host's firewall drops no Warren traffic", firewall()),
+                CheckResult.of("clock", "has not gone back", parts.clock.problem()),
+                new CheckResult("paths", "no problems with relaying or trusted LANs", paths()),
+                new CheckResult(
+                        "containers", "no problems with engines, networks or names", containers()));
+    }
+
+    private List<Finding> agent() {
+        List<Finding> found = new ArrayList<>(parts.reconciler.problems());
+        String listenError = parts.gossip.deafness();
+        if (found.isEmpty() && listenError != null) {
+            found.add(
                     ProblemCode.GOSSIP_NOT_LISTENING.of(
-                            "gossip does not listen on the node address: " + deafness,
+                            "gossip does not listen on the node address: " + listenError,
                             "stop any program that uses its port"));
         }
-        Stream.of(parts.clock.problem()).filter(Objects::nonNull).forEach(problems::add);
-        problems.addAll(parts.report.shutToVxlan(parts.prober.shutToVxlan()));
-        problems.addAll(UnequalTrust.sentences(parts.gossip.view()));
-        Stream.of(parts.prober.relayProblem()).filter(Objects::nonNull).forEach(problems::add);
-        if (parts.filter.missing().contains(NftFeature.MASQUERADE)) {
-            problems.add(
-                    ProblemCode.NAT_UNAVAILABLE.of(
-                            NftFeature.MASQUERADE.absence(), "use a kernel that has it"));
-        }
-        problems.addAll(parts.names.problems());
-        problems.addAll(parts.host.outdatedProcesses());
-        problems.addAll(parts.tunnel.disputes());
-        problems.addAll(parts.networks.problems());
-        problems.addAll(parts.docker.problems());
-        problems.addAll(parts.cni.problems());
-        problems.addAll(parts.keyRotation.problems());
-        problems.addAll(Mistaken.doubled(parts.gossip.view()));
-        problems.addAll(clones());
-        problems.addAll(parts.rejoiner.problems(apart));
-        problems.addAll(parts.desk.problems());
-        problems.addAll(parts.pendingDialer.problems());
-        return parts.report.status(problems, count, parts.keyRotation.status());
+        found.addAll(parts.host.outdatedProcesses());
+        return found;
     }
 
-    /// Why peers do not answer: what this machine itself does to their packets comes first.
-    private List<Finding> silence(Connections connections) {
-        int port = parts.config.tunnelPort();
-        List<Finding> problems = new ArrayList<>();
-        parts.filter.drops().stream()
-                .filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)
-                .forEach(problems::add);
-        connections
-                .problems(port)
-                .forEach(line -> problems.add(split(ProblemCode.PEER_UNREACHABLE, line)));
-        return problems;
-    }
-
-    private static Finding split(ProblemCode code, String line) {
-        String[] halves = line.split("; ", 2);
-        return code.of(halves[0], halves.length > 1 ? halves[1] : "run `warren doctor`");
-    }
-
-    private Set<NodeRecord> apart() {
+    private List<Finding> membership() {
+        List<Finding> found = new ArrayList<>();
         try {
-            return parts.rejoiner.apart();
-        } catch (IOException _) { // the next question to gossip fails too, and reports it
-            return Set.of();
-        }
-    }
-
-    private List<Finding> clones() {
-        try {
-            return Mistaken.cloned(parts.gossip.clones(), parts.gossip.view());
+            found.addAll(parts.rejoiner.problems(parts.rejoiner.apart()));
+            found.addAll(Mistaken.cloned(parts.gossip.clones(), parts.gossip.view()));
+            found.addAll(parts.report.formatProblems());
         } catch (IOException e) {
-            return List.of(
+            found.add(
                     ProblemCode.AGENT_STALLED.of(
                             "gossip does not answer: " + e.getMessage(), "restart the agent"));
         }
+        found.addAll(parts.tunnel.disputes());
+        found.addAll(parts.keyRotation.problems());
+        found.addAll(Mistaken.doubled(parts.gossip.view()));
+        found.addAll(parts.desk.problems());
+        found.addAll(parts.pendingDialer.problems());
+        return found;
+    }
+
+    private @Nullable Finding endpoint() {
+        return parts.reconciler.isReachable()
+                ? null
+                : ProblemCode.NO_ENDPOINT.of(
+                        "this host has no address that other nodes can reach",
+                        "add one, or set one with `warren endpoint`");
     }
 
     private List<Finding> routes() {
@@ -130,5 +106,35 @@ final class NodeHealth {
                             "cannot read this host's routes: " + e.getMessage(),
                             "restart the agent"));
         }
+    }
+
+    private List<Finding> firewall() {
+        List<Finding> found = new ArrayList<>(parts.filter.drops());
+        if (parts.filter.missing().contains(NftFeature.MASQUERADE)) {
+            found.add(
+                    ProblemCode.NAT_UNAVAILABLE.of(
+                            NftFeature.MASQUERADE.absence(), "use a kernel that has it"));
+        }
+        return found;
+    }
+
+    private List<Finding> paths() {
+        List<Finding> found = new ArrayList<>(UnequalTrust.sentences(parts.gossip.view()));
+        List<Finding> blocked = parts.report.shutToVxlan(parts.prober.shutToVxlan());
+        if (!blocked.isEmpty() && !ProblemCode.VXLAN_BLOCKED.isIn(parts.filter.drops())) {
+            found.addAll(blocked);
+        }
+        Stream.ofNullable(parts.prober.relayProblem()).forEach(found::add);
+        return found;
+    }
+
+    private List<Finding> containers() {
+        return Stream.of(
+                        parts.docker.problems(),
+                        parts.cni.problems(),
+                        parts.networks.problems(),
+                        parts.names.problems())
+                .flatMap(List::stream)
+                .toList();
     }
 }

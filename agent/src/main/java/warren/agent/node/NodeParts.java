@@ -2,7 +2,6 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
@@ -40,7 +39,6 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.control.Finding;
 import warren.net.IpAddress;
 
 /// The parts of a running node, and what one of them sets off in another. [JoinedNode] starts and
@@ -73,6 +71,7 @@ final class NodeParts {
     final SecretRotator secretRotator;
     final StatusReport report;
     final Inquiries inquiries;
+    final NodeHealth health = new NodeHealth(this);
 
     NodeParts(
             Host host,
@@ -187,10 +186,8 @@ final class NodeParts {
                                 reconciler,
                                 names::find,
                                 names::check,
-                                () ->
-                                        Optional.ofNullable(clock.problem())
-                                                .map(Finding::line)
-                                                .orElse(null),
+                                health::check,
+                                prober,
                                 back,
                                 report::peers));
     }

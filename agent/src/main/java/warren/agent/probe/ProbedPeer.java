@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
 import warren.cluster.node.NodeId;
@@ -40,6 +41,11 @@ final class ProbedPeer {
 
     /// The sizes of the unanswered questions, by counter.
     private final Map<Long, Integer> asked = new HashMap<>();
+
+    /// The last diagnostic probe's counter, and whether it was answered.
+    private long testCounter;
+
+    private AtomicBoolean testReply = new AtomicBoolean();
 
     private long windowNanos;
     private long windowBytes;
@@ -144,7 +150,18 @@ final class ProbedPeer {
         return seen.accept(question.counter());
     }
 
+    /// Returns a flag that is set when the probe with this counter is answered. Concurrent tests
+    /// share it.
+    AtomicBoolean expectReply(long counter) {
+        testCounter = counter;
+        testReply = testReply.get() ? new AtomicBoolean() : testReply;
+        return testReply;
+    }
+
     void answered(Probe answer, long nowNanos) {
+        if (answer.counter() == testCounter) {
+            testReply.set(true);
+        }
         Integer size = asked.remove(answer.counter());
         if (size != null) {
             search.answered(size, nowNanos);

@@ -11,10 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.host.Host;
@@ -39,6 +42,7 @@ import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.tunnel.relay.RelayOptions;
 import warren.wireguard.X25519;
 
 /// Runs the `paths` loop: it answers the probes of peers, finds the path to each, and measures the
@@ -237,6 +241,32 @@ public final class Prober implements PathSource {
                     }
                     find();
                 });
+    }
+
+    /// Probes a peer's agent at the tunnel's endpoint.
+    ///
+    /// @return whether the reply has arrived; null if there is no direct path to probe
+    public @Nullable BooleanSupplier test(NodeId id) throws IOException {
+        AtomicBoolean reply =
+                loop.call(
+                                () ->
+                                        Optional.ofNullable(peers.get(id))
+                                                .filter(
+                                                        peer ->
+                                                                peer.hasEndpoint()
+                                                                        && peer.endpoint().port()
+                                                                                != RelayOptions
+                                                                                        .PORT)
+                                                .map(
+                                                        peer ->
+                                                                peer.expectReply(
+                                                                        ask(
+                                                                                id,
+                                                                                peer.endpoint(),
+                                                                                ProbeSocket.HOPS))),
+                                PATIENCE)
+                        .orElse(null);
+        return reply == null ? null : reply::get;
     }
 
     /// Whether the tunnel sends much to some peer. A path that dies then is to be noticed soon.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.problem;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import warren.control.Finding;
@@ -12,11 +13,12 @@ public enum ProblemCode {
     AGENT_STALLED(Impact.OTHER),
     CLOCK_BEHIND(Impact.OTHER),
     INTERFACE_IN_USE(Impact.TUNNEL),
-    IPV6_DISABLED(Impact.TUNNEL),
+
     NODE_FAILED(Impact.TUNNEL),
     OUTDATED_PROCESS(Impact.ADVISORY),
     RECONCILE_FAILED(Impact.TUNNEL),
     TUNNEL_STARTING(Impact.TUNNEL),
+    TUN_UNAVAILABLE(Impact.TUNNEL),
 
     // State
     STATE_DAMAGED(Impact.TUNNEL),
@@ -116,6 +118,10 @@ public enum ProblemCode {
 
     public boolean matches(Finding finding) {
         return label().equals(finding.code());
+    }
+
+    public boolean isIn(List<Finding> findings) {
+        return findings.stream().anyMatch(this::matches);
     }
 
     /// A code of a later release counts as [Impact#OTHER].

@@ -197,15 +197,6 @@ public final class StatusReport {
         return new ContainerStatus(container.title(), container.address().toString());
     }
 
-    public Connections connections() {
-        return Connections.of(
-                gossip.view().own().name(),
-                Ownership.of(node.cluster(), gossip.view()).peers(),
-                reconciler.contacts(),
-                host.instant(),
-                host.nanoTime());
-    }
-
     /// The other nodes as `warren peers` shows them.
     public List<PeerStatus> peers() {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());

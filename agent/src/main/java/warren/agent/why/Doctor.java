@@ -7,98 +7,88 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.firewall.NftFeature;
+import warren.agent.health.Assessment;
+import warren.agent.health.CheckResult;
+import warren.agent.health.DoctorReport;
+import warren.agent.health.Health;
+import warren.agent.health.NftablesCheck;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Kernel;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
-import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PathSide;
+import warren.control.PeerCount;
 import warren.control.Step;
-import warren.linux.route.Route;
-import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 import warren.tunnel.relay.RelayOptions;
 
-/// Checks this machine against `docs/install.md`, line by line, also as other members
-/// see it. Changes nothing. Thread-safe; blocks for some seconds.
+/// Reports every health check, and adds the tests that are too expensive for `status`. Changes
+/// nothing. Thread-safe; blocks for some seconds.
 final class Doctor {
     /// How many members are asked how they see this node.
     private static final int WITNESSES = 3;
 
-    private static final long CLOCK_MILLIS = 60_000;
-
     private final Inquiries.Parts parts;
     private final Questioner questioner;
+    private final Health health;
 
-    Doctor(Inquiries.Parts parts, Questioner questioner) {
+    Doctor(Inquiries.Parts parts, Questioner questioner, Health health) {
+        this.health = health;
         this.parts = parts;
         this.questioner = questioner;
     }
 
     Explanation examine() throws IOException {
         String here = parts.gossip().view().own().name();
-        List<Step> steps = new ArrayList<>();
-        steps.addAll(nftables(here));
-        steps.add(
-                step(
-                        here,
-                        "agent",
-                        parts.reconciler().problems().stream()
-                                .map(Finding::line)
-                                .findFirst()
-                                .orElse(null),
-                        "links, routes and peers are in place; WireGuard: "
-                                + parts.host().tunnel().kind()));
-        try (Kernel kernel = parts.host().openKernel()) {
-            steps.add(ipv6(here, kernel));
-            steps.add(overlap(here, kernel));
+        Assessment assessment = health.reassess();
+        DoctorReport report = new DoctorReport(here);
+        assessment.local().forEach(report::add);
+        PeerCount count = assessment.count();
+        String connected = count.connected() + " of " + count.total() + " peers connected";
+        if (assessment.remote().isEmpty() && count.connected() == 0) {
+            report.note(Step.unknown(here, "peers", connected));
+        } else {
+            report.add(new CheckResult("peers", connected, assessment.remote()));
         }
-        steps.add(address(here));
-        steps.add(
-                step(
-                        here,
-                        "UDP " + parts.config().tunnelPort(),
-                        dropped(ProblemCode.FIREWALL_DROPS_TUNNEL),
-                        "this host's firewall allows it"));
-        String tunnel = parts.host().tunnel().interfaceName();
-        steps.add(
-                step(
-                        here,
-                        tunnel,
-                        dropped(ProblemCode.FIREWALL_DROPS_GOSSIP),
-                        "this host's firewall accepts what other nodes send through the tunnel"));
-        steps.addAll(witnesses(here));
-        steps.add(nat(here));
-        steps.addAll(vxlan(here));
-        steps.add(
-                step(
-                        here,
-                        "forwarding",
-                        dropped(ProblemCode.FIREWALL_DROPS_FORWARDING),
-                        "this host's firewall lets containers reach each other"));
-        steps.add(mtu(here));
-        steps.addAll(parts.dns().get());
-        return new Explanation(steps.stream().noneMatch(Step::isBad), verdict(steps), steps);
+        // A problem that stops the tunnel would fail these tests too, and they would name a false
+        // cause.
+        if (CheckResult.findingsOf(assessment.local()).stream()
+                .noneMatch(each -> ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL)) {
+            test(report);
+        }
+        return report.finish("this host and its network meet Warren's requirements");
     }
 
-    private static String verdict(List<Step> steps) {
-        List<Step> bad = steps.stream().filter(Step::isBad).toList();
-        if (bad.isEmpty()) {
-            return "this host and its network meet Warren's requirements";
+    private void test(DoctorReport report) {
+        String here = report.node();
+        if (!report.has(ProblemCode.RULESET_OUTDATED)) {
+            NftablesCheck.run(parts.filter(), report);
         }
-        Step first = bad.getFirst();
-        return (bad.size() == 1 ? "1 check" : bad.size() + " checks")
-                + " failed. "
-                + first.about()
-                + ": "
-                + first.text();
+        List<Member> witnesses = questioner.connected().stream().limit(WITNESSES).toList();
+        if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
+            ask(witnesses, Ask.KNOCK, Step.class)
+                    .forEach(step -> report.add(ProblemCode.JOIN_PORT_BLOCKED, step));
+        }
+        for (PathSide side : ask(witnesses, Ask.SIDE, PathSide.class)) {
+            report.add(
+                    CheckResult.of(
+                            "clock",
+                            "in sync with " + side.node(),
+                            Diagnosis.skew(
+                                    side.node(),
+                                    side.clockMillis() - parts.host().instant().toEpochMilli())));
+        }
+        report.note(nat(here));
+        if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
+            vxlan(here).forEach(step -> report.add(ProblemCode.VXLAN_BLOCKED, step));
+        }
+        report.add(ProblemCode.MTU_TOO_SMALL, mtu(here));
+        parts.dns().get().forEach(step -> report.add(ProblemCode.DNS_FAILED, step));
     }
 
     /// @param problem null if all is well
@@ -106,108 +96,19 @@ final class Doctor {
         return problem == null ? Step.good(node, about, fine) : Step.bad(node, about, problem);
     }
 
-    private List<Step> nftables(String here) {
-        try {
-            List<Step> steps = new ArrayList<>();
-            steps.add(Step.good(here, "nftables", "the kernel and `nft` accept the ruleset"));
-            for (NftFeature feature : parts.filter().tryOut()) {
-                // Only a missing NAT breaks connectivity.
-                Step.State state =
-                        feature == NftFeature.MASQUERADE ? Step.State.BAD : Step.State.UNKNOWN;
-                steps.add(new Step(here, "nftables", state, feature.absence()));
-            }
-            return steps;
-        } catch (IOException e) {
-            return List.of(Step.bad(here, "nftables", String.valueOf(e.getMessage())));
-        }
-    }
-
-    private Step ipv6(String here, Kernel kernel) throws IOException {
-        String link = parts.host().tunnel().interfaceName();
-        return step(
-                here,
-                "IPv6",
-                kernel.setting(LinkSetting.IPV6_DISABLE, link) == null
-                        ? "the kernel runs without IPv6, which the tunnel needs inside; remove"
-                                + " `ipv6.disable=1` from its command line and restart the machine"
-                        : null,
-                "enabled in the kernel");
-    }
-
-    private Step overlap(String here, Kernel kernel) throws IOException {
-        HostNetwork network = new HostNetwork(kernel.everything());
-        Route route = network.overlap(parts.cluster().network().prefix());
-        return step(
-                here,
-                "addresses",
-                route == null
-                        ? null
-                        : "this host has a route that overlaps the overlay network: "
-                                + network.describe(route)
-                                + "; remove it, or recreate the cluster with another --network",
-                "nothing else here uses " + parts.cluster().network());
-    }
-
-    private Step address(String here) {
-        return step(
-                here,
-                "endpoint",
-                parts.reconciler().isReachable()
-                        ? null
-                        : "this host has no address that other nodes can reach; add one",
-                "this host advertises " + parts.gossip().view().own().content().endpoints());
-    }
-
-    /// How other members see this node.
-    private List<Step> witnesses(String here) {
-        List<Member> some = questioner.connected().stream().limit(WITNESSES).toList();
-        boolean alone =
-                parts.gossip().view().members().stream().noneMatch(it -> it.state().isListed());
-        if (some.isEmpty()) {
-            String port = "UDP " + parts.config().tunnelPort();
-            return List.of(
-                    alone
-                            ? Step.unknown(here, port, "no other node to test with")
-                            : Step.bad(
-                                    here,
-                                    port,
-                                    "no other node answers; open the port in both directions in all"
-                                            + " firewalls between the nodes; run `warren why NODE` for details"));
-        }
-        List<Step> steps = new ArrayList<>();
-        String id = parts.gossip().view().own().id().toString();
-        MemberQuestion knock = MemberQuestion.about(Ask.KNOCK, id, null);
-        for (Questioner.Answer answer : questioner.askAll(some, knock, Examiner.ASK)) {
+    /// Asks other members about this node.
+    private <T extends Record & Message> List<T> ask(List<Member> members, Ask ask, Class<T> type) {
+        MemberQuestion request =
+                MemberQuestion.about(ask, parts.gossip().view().own().id().toString(), null);
+        List<T> answers = new ArrayList<>();
+        for (Questioner.Answer answer : questioner.askAll(members, request, Examiner.ASK)) {
             try {
-                steps.add(Message.read(Step.class, answer.json()));
+                answers.add(Message.read(type, answer.json()));
             } catch (IOException _) {
                 // A member of another version has no say.
             }
         }
-        steps.add(clocks(here, some, id));
-        return steps;
-    }
-
-    private Step clocks(String here, List<Member> some, String id) {
-        String problem = parts.clock().get();
-        MemberQuestion side = MemberQuestion.about(Ask.SIDE, id, null);
-        for (Questioner.Answer answer : questioner.askAll(some, side, Examiner.ASK)) {
-            try {
-                long there = Message.read(PathSide.class, answer.json()).clockMillis();
-                long apart = there - parts.host().instant().toEpochMilli();
-                if (problem == null && Math.abs(apart) > CLOCK_MILLIS) {
-                    problem =
-                            "the clock is %d minutes %s that of %s; synchronize both with NTP"
-                                    .formatted(
-                                            Math.abs(apart) / 60_000,
-                                            apart > 0 ? "behind" : "ahead of",
-                                            answer.by().record().name());
-                }
-            } catch (IOException _) {
-                // A member of another version has no say.
-            }
-        }
-        return step(here, "clock", problem, "in sync with the other nodes");
+        return answers;
     }
 
     /// Whether a NAT stands between this node and others, and who forwards to it then.
@@ -295,13 +196,5 @@ final class Doctor {
                                 + " the underlay MTU to 1360 or more"
                         : null,
                 path + (questioner.connected().size() > 1 ? ", the lowest of all paths" : ""));
-    }
-
-    private @Nullable String dropped(ProblemCode code) {
-        return parts.filter().drops().stream()
-                .filter(code::matches)
-                .map(Finding::line)
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -4,28 +4,28 @@ package warren.agent.why;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Host;
+import warren.agent.health.Assessment;
+import warren.agent.health.CheckResult;
+import warren.agent.health.Health;
+import warren.agent.health.PeerEvidence;
+import warren.agent.health.Steps;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Kernel;
 import warren.agent.member.GossipLoop;
 import warren.agent.path.PathNews;
+import warren.agent.problem.ProblemCode;
 import warren.agent.why.Places.Place;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
-import warren.control.MemberQuestion;
-import warren.control.MemberQuestion.Ask;
-import warren.control.Message;
+import warren.control.Finding;
 import warren.control.PathSide;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
@@ -41,12 +41,6 @@ final class Examiner {
 
     static final Duration ASK = Duration.ofMillis(1100);
 
-    /// How many members are asked about one that does not answer.
-    private static final int MESSENGERS = 3;
-
-    /// A node is called dead some seconds after its last words.
-    private static final long SLACK_SECONDS = 30;
-
     /// Of IPv6 and UDP.
     private static final int HEADERS = 48;
 
@@ -55,8 +49,18 @@ final class Examiner {
     private final Lookout lookout;
     private final Places places;
     private final Questioner questioner;
+    private final PeerTester tester;
+    private final Health health;
 
-    Examiner(Inquiries.Parts parts, Lookout lookout, Places places, Questioner questioner) {
+    Examiner(
+            Inquiries.Parts parts,
+            Lookout lookout,
+            Places places,
+            Questioner questioner,
+            PeerTester tester,
+            Health health) {
+        this.tester = tester;
+        this.health = health;
         this.parts = parts;
         this.gossip = parts.gossip();
         this.lookout = lookout;
@@ -75,9 +79,13 @@ final class Examiner {
             if (eviction == null) {
                 throw e;
             }
-            return bad("member", SameCluster.evicted(eviction.name()));
+            return bad(
+                    "member",
+                    ProblemCode.EVICTED.of(
+                            eviction.name() + " was evicted from the cluster",
+                            "to rejoin, run `warren leave --force` and `warren join -` there"));
         }
-        String apart = apart(source, end);
+        Finding apart = apart(source, end);
         if (apart != null) {
             return bad("network", apart);
         }
@@ -88,7 +96,7 @@ final class Examiner {
 
     /// Says so where the ends are on networks that do not reach each other; null where they do. A
     /// node reaches its own containers on any network.
-    private @Nullable String apart(@Nullable IpAddress source, Place end) {
+    private @Nullable Finding apart(@Nullable IpAddress source, Place end) {
         IpAddress target = end.address();
         if (target == null || (source == null && end.node() == null)) {
             return null;
@@ -100,12 +108,13 @@ final class Examiner {
             return null;
         }
         return source == null
-                ? ("only containers on the isolated network %s reach %s; run `warren why"
-                                + " CONTAINER %2$s`")
-                        .formatted(to, target)
-                : ("%s is on the network %s and %s on %s, which are isolated from each"
-                                + " other; connect one container to both")
-                        .formatted(source, from, target, to);
+                ? ProblemCode.NETWORKS_ISOLATED.of(
+                        "only containers on the isolated network " + to + " reach " + target,
+                        "run `warren why CONTAINER " + target + "`")
+                : ProblemCode.NETWORKS_ISOLATED.of(
+                        "%s is on the network %s and %s on %s, which are isolated from each other"
+                                .formatted(source, from, target, to),
+                        "connect one container to both");
     }
 
     /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits
@@ -113,8 +122,12 @@ final class Examiner {
         return parts.cluster().network().around(IpAddress.v4((int) container.low()));
     }
 
-    private Explanation bad(String about, String text) {
-        return new Explanation(false, text, List.of(Step.bad(own().name(), about, text)));
+    private Explanation bad(String about, Finding finding) {
+        return new Explanation(
+                false,
+                finding.line(),
+                List.of(Steps.of(own().name(), about, finding)),
+                List.of(finding));
     }
 
     private NodeRecord own() {
@@ -128,13 +141,15 @@ final class Examiner {
         if (target != null && lookout.find(target) == null && !lookout.isHost(target)) {
             return bad("container", Diagnosis.missing(here, target.toString()));
         }
-        PathSide side = lookout.look(null, ends(source, target));
+        List<Finding> local = health.assessWith(null).findings();
+        PathSide side = lookout.look(null, ends(source, target), local);
         String fine = (target == null ? here : target + " on " + here) + " answers its own node";
-        return side.steps().stream()
-                .filter(Step::isBad)
-                .findFirst()
-                .map(it -> new Explanation(false, "on " + here + ", " + it.text(), side.steps()))
-                .orElse(new Explanation(true, fine, side.steps()));
+        boolean good = side.findings().isEmpty();
+        return new Explanation(
+                good,
+                good ? fine : side.findings().getFirst().on(here).line(),
+                side.steps(),
+                Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
     }
 
     private static List<IpAddress> ends(@Nullable IpAddress source, @Nullable IpAddress target) {
@@ -143,32 +158,34 @@ final class Examiner {
 
     private Explanation far(@Nullable IpAddress source, Member peer, @Nullable IpAddress target)
             throws IOException {
-        Trial trial = tryOut(peer, target);
-        String what = target == null ? null : target.toString();
-        MemberQuestion question = MemberQuestion.about(Ask.SIDE, own().id().toString(), what);
-        byte[] answer =
-                trial.tunnel() ? questioner.ask(peer, question, ASK) : askOthers(peer, question);
-        PathSide other = answer == null ? null : Message.read(PathSide.class, answer);
-        if (target != null && other != null && trial.tunnel() && isPuzzling(trial, other)) {
-            // Somebody may have changed a firewall a moment ago: both agents see to it at once.
-            if (reaches(target)) {
-                trial = trial.withContainer();
-            }
-            byte[] second = questioner.ask(peer, question, ASK);
-            other = second == null ? other : Message.read(PathSide.class, second);
+        int mtu = parts.reconciler().ways().mtu(peer.id());
+        // IPv6 has at least 1280 bytes, whatever the path takes.
+        int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
+        Later<Boolean> large = questioner.begin(() -> questioner.echoes(peer, size, ASK));
+        Later<Boolean> container = questioner.begin(() -> target == null || reaches(target));
+        PeerEvidence evidence = tester.test(health.suspect(peer), target);
+        Later.await(parts.host(), List.of(large, container), ASK);
+        boolean reached = isTrue(container);
+        if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
+            // This node itself cannot reach an isolated network. Otherwise try again: an agent may
+            // have just repaired a firewall, and the peer has now counted any drops.
+            reached = !network(target).isCommon() || reaches(target);
+            evidence = tester.test(evidence.suspect(), target);
         }
-        if (target != null && !network(target).isCommon() && isFound(other)) {
-            trial = trial.withContainer(); // this node itself does not reach it
-        }
+        Assessment assessment = health.assessWith(evidence);
+        PathSide side =
+                lookout.look(
+                        peer, ends(source, target), CheckResult.findingsOf(assessment.local()));
+        PeerStatus status = status(peer);
+        Diagnosis.Path path =
+                new Diagnosis.Path(
+                        status == null ? "none" : status.path(),
+                        mtu,
+                        isTrue(large),
+                        reached,
+                        details(peer, status));
         return new Diagnosis(
-                        own().name(),
-                        peer.record().name(),
-                        what,
-                        sameCluster(peer).steps(),
-                        lookout.look(peer, ends(source, target)),
-                        other,
-                        trial.tunnel() && other != null ? trial.withAgent() : trial,
-                        surroundings(peer))
+                        side, evidence, assessment, target == null ? null : target.toString(), path)
                 .explain();
     }
 
@@ -179,11 +196,6 @@ final class Examiner {
                 && other.steps().stream().anyMatch(it -> it.about().equals("container"));
     }
 
-    /// Whether a container is silent though its node finds no fault.
-    private static boolean isPuzzling(Trial trial, PathSide other) {
-        return !trial.container() && other.steps().stream().noneMatch(Step::isBad);
-    }
-
     private boolean reaches(IpAddress container) {
         // Connection tracking takes all pings of one agent for one exchange, and so do the counters
         // of what is forwarded.
@@ -191,72 +203,30 @@ final class Examiner {
         return parts.host().isAnswering(container, PING);
     }
 
-    /// Asks a node that does not answer this one, through others.
-    private byte @Nullable [] askOthers(Member peer, MemberQuestion question) {
-        List<Member> messengers =
-                questioner.connected().stream()
-                        .filter(member -> !member.id().equals(peer.id()))
-                        .limit(MESSENGERS)
-                        .toList();
-        return questioner.askAll(messengers, question.by(peer.id().toString()), ASK).stream()
-                .findFirst()
-                .map(Questioner.Answer::json)
-                .orElse(null);
-    }
-
-    private Trial tryOut(Member peer, @Nullable IpAddress target) {
-        Host host = parts.host();
-        // IPv6 has at least 1280 bytes, whatever the path takes.
-        int size = Math.max(parts.reconciler().ways().mtu(peer.id()), HostNetwork.MIN_MTU);
-        Later<Boolean> node = questioner.begin(() -> host.isAnswering(peer.address(), PING));
-        Later<Boolean> agent = questioner.begin(() -> questioner.echoes(peer, 0, PING));
-        Later<Boolean> wide = questioner.begin(() -> questioner.echoes(peer, size - HEADERS, PING));
-        Later<Boolean> container = questioner.begin(() -> target == null || reaches(target));
-        Later.await(host, List.of(node, agent, wide, container), PING.plusMillis(200));
-        boolean answers = isTrue(agent);
-        return new Trial(
-                isTrue(node), answers, answers ? size : 0, isTrue(wide), isTrue(container));
-    }
-
     private static boolean isTrue(Later<Boolean> later) {
         return Boolean.TRUE.equals(later.value());
     }
 
-    private SameCluster sameCluster(Member peer) throws IOException {
-        boolean apart = parts.rejoiner().apart().stream().anyMatch(it -> it.id().equals(peer.id()));
-        return new SameCluster(
-                own().name(),
-                peer.record().name(),
-                parts.rejoiner().outcast(),
-                peer.state(),
-                apart,
-                gossip.standing().epochs().stream().map(Epoch::tag).toList(),
-                peer.record().content().epochs());
-    }
-
-    private Surroundings surroundings(Member peer) throws IOException {
-        List<Member> all = gossip.view().members();
-        long listed = all.stream().filter(each -> each.state().isListed()).count();
-        List<HostPort> theirs = peer.record().content().endpoints();
-        boolean secluded = !Public.any(theirs) && !Public.any(own().content().endpoints());
-        PeerStatus status = status(peer);
-        String name = peer.record().name();
-        boolean unique = all.stream().filter(it -> it.record().name().equals(name)).count() == 1;
-        return new Surroundings(
-                unique ? name : peer.id().toString(),
-                peer.state(),
-                String.join(", ", theirs.stream().map(HostPort::toString).toList()),
-                parts.config().tunnelPort(),
-                listed > 1 && questioner.connected().isEmpty(),
-                secluded && !isNear(theirs),
-                isDeaf(peer, status),
-                all.stream()
-                        .filter(each -> each.state() == MemberState.ALIVE)
-                        .anyMatch(each -> Public.any(each.record().content().endpoints())),
-                status == null ? "none" : status.path(),
-                parts.reconciler().ways().mtu(peer.id()),
-                answering(peer),
-                status == null ? null : status.lastHandshakeSeconds());
+    private List<Step> details(Member peer, @Nullable PeerStatus status) {
+        String here = own().name();
+        String there = peer.record().name();
+        Long age = status == null ? null : status.lastHandshakeSeconds();
+        return List.of(
+                new Step(
+                        here,
+                        "member",
+                        peer.state() == MemberState.ALIVE ? Step.State.GOOD : Step.State.UNKNOWN,
+                        "gossip lists "
+                                + there
+                                + " as "
+                                + peer.state().name().toLowerCase(Locale.ROOT)),
+                Step.good(here, "endpoints", answering(peer)),
+                age == null
+                        ? Step.unknown(here, "handshake", "no handshake yet with " + there)
+                        : Step.good(
+                                here,
+                                "handshake",
+                                "the last handshake with " + there + " was " + age + " s ago"));
     }
 
     /// Where the peer was asked, and what came of it.
@@ -270,16 +240,6 @@ final class Examiner {
                         .collect(Collectors.joining(", ", "answers came from ", ""));
     }
 
-    /// Whether sessions are younger than the silence. They are renewed every two minutes.
-    private boolean isDeaf(Member peer, @Nullable PeerStatus status) {
-        Long handshake = status == null ? null : status.lastHandshakeSeconds();
-        long silent =
-                TimeUnit.NANOSECONDS.toSeconds(parts.host().nanoTime() - peer.stateSinceNanos());
-        return peer.state() == MemberState.DEAD
-                && handshake != null
-                && handshake + SLACK_SECONDS < silent;
-    }
-
     /// The peer as `warren peers` shows it.
     @Nullable PeerStatus status(Member peer) {
         String id = peer.id().toString();
@@ -287,14 +247,5 @@ final class Examiner {
                 .filter(it -> it.id().equals(id))
                 .findFirst()
                 .orElse(null);
-    }
-
-    private boolean isNear(List<HostPort> endpoints) throws IOException {
-        try (Kernel kernel = parts.host().openKernel()) {
-            HostNetwork network = new HostNetwork(kernel.snapshot());
-            return endpoints.stream()
-                    .filter(HostPort::isLiteral)
-                    .anyMatch(each -> network.isNear(each.address()));
-        }
     }
 }

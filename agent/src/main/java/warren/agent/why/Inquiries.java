@@ -9,9 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.health.CheckResult;
+import warren.agent.health.Health;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
+import warren.agent.probe.Prober;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.why.Places.Place;
 import warren.cluster.node.ClusterDescriptor;
@@ -39,7 +42,7 @@ public final class Inquiries implements AutoCloseable {
     ///
     /// @param names returns the addresses that a name stands for
     /// @param dns tests DNS from inside the containers
-    /// @param clock returns what is wrong with this machine's clock, or null
+    /// @param local runs the local checks
     /// @param peers returns the other nodes as `warren peers` shows them
     public record Parts(
             Host host,
@@ -50,7 +53,8 @@ public final class Inquiries implements AutoCloseable {
             Reconciler reconciler,
             Function<String, List<IpAddress>> names,
             Supplier<List<Step>> dns,
-            Supplier<@Nullable String> clock,
+            Supplier<List<CheckResult>> local,
+            Prober prober,
             Rejoiner rejoiner,
             Supplier<List<PeerStatus>> peers) {}
 
@@ -63,6 +67,7 @@ public final class Inquiries implements AutoCloseable {
     private final PathPing ping;
     private final Answers answers;
     private final Doctor doctor;
+    private final Health health;
 
     public Inquiries(Parts parts) {
         Host host = parts.host;
@@ -80,10 +85,16 @@ public final class Inquiries implements AutoCloseable {
                             IpAddress here = lookout.find(name);
                             return here == null ? parts.names.apply(name) : List.of(here);
                         });
-        this.examiner = new Examiner(parts, lookout, places, questioner);
+        PeerTester tester = new PeerTester(parts, questioner);
+        this.health = new Health(host, gossip, reconciler::contacts, parts.local, tester::testAll);
+        this.examiner = new Examiner(parts, lookout, places, questioner, tester, health);
         this.ping = new PathPing(host, reconciler, questioner, examiner);
         this.answers = new Answers(host, gossip, lookout, questioner, examiner, ping);
-        this.doctor = new Doctor(parts, questioner);
+        this.doctor = new Doctor(parts, questioner, health);
+    }
+
+    public Health health() {
+        return health;
     }
 
     public void start() {
@@ -111,11 +122,18 @@ public final class Inquiries implements AutoCloseable {
                 MemberQuestion.about(Ask.WHY, source, places.portable(request.to()));
         byte[] answer = questioner.ask(node, question, WHOLE);
         if (answer != null) {
-            return Message.read(Explanation.class, answer);
+            Explanation there = Message.read(Explanation.class, answer);
+            return new Explanation(
+                    there.good(),
+                    there.verdict(),
+                    there.steps(),
+                    there.findings().stream()
+                            .map(each -> each.node() == null ? each.on(node.record().name()) : each)
+                            .toList());
         }
         Explanation here = examiner.examine(null, node.id().toString());
         String verdict = "cannot ask " + node.record().name() + ": " + here.verdict();
-        return new Explanation(false, verdict, here.steps());
+        return new Explanation(false, verdict, here.steps(), here.findings());
     }
 
     /// Measures the path to a node, or to a container there.

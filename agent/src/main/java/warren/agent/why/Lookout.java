@@ -5,15 +5,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.health.CheckResult;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
+import warren.agent.member.MembersView;
+import warren.agent.member.Ownership;
 import warren.agent.path.OwnNat;
 import warren.agent.path.PathNews;
-import warren.agent.problem.ProblemCode;
-import warren.agent.reconcile.TunnelStep;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -21,12 +23,10 @@ import warren.control.Finding;
 import warren.control.PathSide;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
-import warren.net.DeviceState;
 import warren.net.IpAddress;
-import warren.net.PeerState;
 
 /// Looks at this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
-/// each silent container, and longer only while the tunnel is being made.
+/// each silent container.
 final class Lookout {
     /// A container on this machine answers in far less.
     private static final Duration CONTAINER_PATIENCE = Duration.ofMillis(400);
@@ -40,6 +40,11 @@ final class Lookout {
     /// @param peer the node at the other end; null if both ends are on this node
     /// @param addresses of the containers at both ends, as far as they are asked for
     PathSide look(@Nullable Member peer, List<IpAddress> addresses) throws IOException {
+        return look(peer, addresses, CheckResult.findingsOf(parts.local().get()));
+    }
+
+    PathSide look(@Nullable Member peer, List<IpAddress> addresses, List<Finding> local)
+            throws IOException {
         List<SideChecks.ContainerSeen> seen = new ArrayList<>();
         List<SideChecks.RouteTaken> routes = new ArrayList<>();
         try (Kernel kernel = parts.host().openKernel()) {
@@ -56,19 +61,16 @@ final class Lookout {
                 if (container != null) {
                     seen.add(see(container, address, snapshot));
                 }
-                routes.add(route(kernel, snapshot, address, link(container, peer)));
+                if (container != null || !isOwn(address)) {
+                    routes.add(route(kernel, snapshot, address, link(container, peer)));
+                }
             }
         }
         String name = parts.gossip().view().own().name();
-        String forwarding = dropped(ProblemCode.FIREWALL_DROPS_FORWARDING);
         SideChecks checks =
                 new SideChecks(
                         name,
-                        problems(forwarding),
-                        parts.clock().get(),
-                        dropped(ProblemCode.FIREWALL_DROPS_TUNNEL),
-                        dropped(ProblemCode.FIREWALL_DROPS_GOSSIP),
-                        forwarding,
+                        local,
                         peer == null ? null : nat(parts.reconciler().paths()),
                         routes,
                         seen);
@@ -76,7 +78,8 @@ final class Lookout {
                 name,
                 parts.host().instant().toEpochMilli(),
                 peer == null ? null : heard(peer),
-                checks.steps());
+                checks.steps(),
+                checks.findings());
     }
 
     /// The NAT between this node and others; null if there is none.
@@ -92,15 +95,6 @@ final class Lookout {
                                         : "that keeps its port");
     }
 
-    /// That a container is isolated matters to that container alone.
-    private List<String> problems(@Nullable String forwarding) {
-        return parts.reconciler().problems().stream()
-                .map(Finding::line)
-                .filter(problem -> !problem.startsWith("container "))
-                .filter(problem -> !problem.equals(forwarding))
-                .toList();
-    }
-
     /// The link that leads to a container of this node, or to one of the peer.
     private String link(@Nullable Container container, @Nullable Member peer) {
         if (container != null) {
@@ -111,7 +105,7 @@ final class Lookout {
                 : parts.host().tunnel().interfaceName();
     }
 
-    private static SideChecks.RouteTaken route(
+    static SideChecks.RouteTaken route(
             Kernel kernel, Snapshot snapshot, IpAddress to, String expected) throws IOException {
         Route route = kernel.routeTo(to);
         Link link = route == null ? null : snapshot.link(route.link());
@@ -147,6 +141,14 @@ final class Lookout {
         return isSame(address, parts.reconciler().addressUse().host());
     }
 
+    /// An unused address in this node's own blocks rightly has no route.
+    private boolean isOwn(IpAddress address) {
+        MembersView view = parts.gossip().view();
+        return Objects.equals(
+                view.own().id(),
+                Ownership.of(parts.cluster(), view).owner(IpAddress.v4((int) address.low())));
+    }
+
     /// Whether an address of either family is the one that belongs to an IPv4 address.
     private boolean isSame(IpAddress address, @Nullable IpAddress ipv4) {
         return ipv4 != null
@@ -167,25 +169,10 @@ final class Lookout {
     }
 
     /// How many seconds ago anything came from the peer; null if nothing is known to have come.
-    private @Nullable Long heard(Member peer) throws IOException {
+    private @Nullable Long heard(Member peer) {
         PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
-        DeviceState device = parts.reconciler().device();
-        PeerState now = TunnelStep.find(device, peer);
-        long received = now == null ? 0 : now.rxBytes();
-        device.destroy();
-        if (contact == null || received == 0) {
-            return null;
-        }
-        return received > contact.rxBytes()
-                ? 0L
+        return contact == null || contact.rxBytes() == 0
+                ? null
                 : (Long) Duration.between(contact.sinceNews(), parts.host().instant()).toSeconds();
-    }
-
-    private @Nullable String dropped(ProblemCode code) {
-        return parts.filter().drops().stream()
-                .filter(code::matches)
-                .map(Finding::line)
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -16,6 +16,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.control.MemberQuestion;
 
 /// Finds other members, and asks them questions, several at a time. Thread-safe.
@@ -49,7 +50,7 @@ final class Questioner {
 
     private boolean isConnected(Member member, Instant now) {
         PeerWatch.Contact contact = reconciler.contacts().get(member.id());
-        return contact != null && contact.isConnected(now);
+        return member.state() == MemberState.ALIVE && contact != null && contact.isConnected(now);
     }
 
     /// @return null if no answer came in time

@@ -4,6 +4,7 @@ package warren.agent.host;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class MemoryHost implements Host {
     private @Nullable JoinDoor door;
     private boolean losesWelcomes;
     private boolean portTaken;
+    private boolean portCheckFails;
     private Runnable listening = () -> {};
     private final Map<Integer, Gossiping> sockets = new HashMap<>();
     /// By what they are for: the tunnel's port, or the relay's.
@@ -279,7 +281,7 @@ public final class MemoryHost implements Host {
     JoinConnection accept(IpAddress source) throws IOException {
         JoinDoor open = door;
         if (open == null) {
-            throw new IOException("Connection refused");
+            throw new ConnectException("Connection refused");
         }
         try {
             return new MemoryJoin(open, source, losesWelcomes);
@@ -325,7 +327,15 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public void refuseTakenJoinPort(int port) {}
+    public void refuseTakenJoinPort(int port) throws IOException {
+        if (portCheckFails) {
+            throw new IOException("TCP " + port + " is in use");
+        }
+    }
+
+    public void refuseJoinPortCheck() {
+        portCheckFails = true;
+    }
 
     @Override
     public void refuseTakenTunnelPort(int port) {}

@@ -17,9 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryHost;
+import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.Status;
 import warren.control.WhyRequest;
 
 /// Three whole agents in memory that ask each other why one does not reach another.
@@ -106,7 +110,39 @@ class InquiriesTest {
         assertTrue(minor.good() && minor.toString().contains("CONFIG_NFT_OBJREF"), minor::toString);
         a.host().filter().lack(NftFeature.MASQUERADE);
         assertTrue(a.daemon().node().doctor().verdict().contains("CONFIG_NFT_MASQ"));
-        assertEquals(List.of(NftFeature.MASQUERADE.absence()), a.daemon().status().problems());
+        assertEquals("nat-unavailable", a.daemon().status().findings().getFirst().code());
+    }
+
+    @Test
+    void allThreeCommandsTellAStoppedAgentFromAnUnknownCause() throws IOException {
+        b.kill();
+        assertCode("peer-agent-down", 2);
+        b.host().tunnel().remove();
+        assertCode("peer-agent-down", 1);
+        agents.network().connect((from, to) -> from != b.host() && to != b.host());
+        assertCode("peer-unreachable", 1);
+    }
+
+    private void assertCode(String code, int connected) throws IOException {
+        agents.pass(Duration.ofSeconds(30));
+        Status status = a.daemon().status();
+        assertEquals(connected, status.peers().connected());
+        for (List<Finding> found :
+                List.of(
+                        status.findings(),
+                        a.daemon().doctor().findings(),
+                        why(a, null, "b").findings())) {
+            assertEquals(
+                    List.of(code), found.stream().map(Finding::code).toList(), found::toString);
+        }
+    }
+
+    @Test
+    void doctorWorksWithoutACluster() throws IOException {
+        c.daemon().leave(new LeaveRequest(true));
+        assertFalse(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().findings()));
+        c.host().refuseJoinPortCheck();
+        assertTrue(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().findings()));
     }
 
     @Test

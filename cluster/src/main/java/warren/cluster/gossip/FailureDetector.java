@@ -63,6 +63,7 @@ final class FailureDetector {
 
     /// Sends a ping without waiting for the answer, to open the path and to exchange news.
     void greet(MemberEntry entry) {
+        entry.link().pingSent(timers.now());
         sender.sendWithNews(entry, GossipLayout.PING, ++lastNumber, new WireWriter(64));
     }
 
@@ -84,6 +85,7 @@ final class FailureDetector {
     }
 
     void onAck(MemberEntry from, int number, long nowNanos) {
+        from.link().ackReceived();
         MemberEntry target = probes.remove(number);
         if (target != null) {
             table.feelsBetter();
@@ -184,6 +186,7 @@ final class FailureDetector {
     private void probe(MemberEntry target, long nowNanos) {
         int number = ++lastNumber;
         probes.put(number, target);
+        target.link().pingSent(nowNanos);
         long timeout = GossipLayout.PROBE_TIMEOUT * (1 + table.health());
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> askHelpers(number));
         timers.at(nowNanos + timeout, (now, late) -> giveUp(number, now, late));

@@ -3,6 +3,7 @@ package warren.cluster.gossip;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -329,6 +330,16 @@ public final class Gossip {
     /// fail authentication or use another secret.
     public List<Unreadable> unreadable(long nowNanos) {
         return parts.unreadable.recent(nowNanos);
+    }
+
+    /// Since when each node has left this node's own pings unanswered. Such a node can still count
+    /// as alive, because of other members or a join exchange.
+    public Map<NodeId, Long> unanswered(long nowNanos) {
+        Map<NodeId, Long> since = new HashMap<>();
+        for (MemberEntry entry : roster.all()) {
+            entry.unansweredSince(nowNanos).ifPresent(nanos -> since.put(entry.id, nanos));
+        }
+        return since;
     }
 
     public long dropped(GossipDrop reason) {

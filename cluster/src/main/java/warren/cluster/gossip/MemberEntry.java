@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
@@ -75,6 +76,10 @@ final class MemberEntry {
     /// The tag of its newest secret, from its last datagram or else from its record.
     int newest() {
         return link == null || link.newest == 0 ? Secrets.announcedTag(this) : link.newest;
+    }
+
+    OptionalLong unansweredSince(long nowNanos) {
+        return link == null ? OptionalLong.empty() : link.unansweredSince(nowNanos);
     }
 
     void forgetKeys() {

@@ -3,6 +3,7 @@ package warren.cluster.gossip;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import warren.cluster.secret.PairKeys;
 
 /// The gossip loop's data about a node it exchanges datagrams with: keys and the node's
@@ -13,6 +14,12 @@ final class PeerLink {
 
     /// How many pings in a row only helpers got answered.
     int missed;
+
+    /// Our pings since its last ACK, and when the first and the last of them were sent.
+    private int unanswered;
+
+    private long firstUnansweredNanos;
+    private long lastUnansweredNanos;
 
     /// When it last pinged us, or when we probed it because its ping was late.
     long pingedNanos;
@@ -44,6 +51,24 @@ final class PeerLink {
 
     /// Limits the signatures we verify because of its updates.
     private final Allowance trust = new Allowance(GossipLayout.TRUST, GossipLayout.TRUST_INTERVAL);
+
+    void pingSent(long nowNanos) {
+        firstUnansweredNanos = unanswered++ == 0 ? nowNanos : firstUnansweredNanos;
+        lastUnansweredNanos = nowNanos;
+    }
+
+    void ackReceived() {
+        unanswered = 0;
+    }
+
+    /// Empty unless several pings in a row went unanswered, the last of them within a minute.
+    OptionalLong unansweredSince(long nowNanos) {
+        return unanswered > 1
+                        && nowNanos - firstUnansweredNanos >= GossipLayout.GRACE
+                        && nowNanos - lastUnansweredNanos < 60 * GossipLayout.SECOND
+                ? OptionalLong.of(firstUnansweredNanos)
+                : OptionalLong.empty();
+    }
 
     /// Whether we may tell it again how we see it. Counts as told if so.
     boolean mayTell(long nowNanos) {

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.health;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.NodeId;
+import warren.control.Finding;
+import warren.control.PeerCount;
+
+/// This node's health at one moment. Pure.
+///
+/// @param local the checks of this host
+/// @param remote the problems with peers that no local check explains
+/// @param causes why each tested peer does not answer
+public record Assessment(
+        PeerCount count,
+        List<CheckResult> local,
+        List<Finding> remote,
+        Map<NodeId, Finding> causes) {
+    static Assessment of(
+            List<CheckResult> checks, Connections connections, List<PeerEvidence> tested) {
+        List<Finding> own = CheckResult.findingsOf(checks);
+        PeerCount count = connections.count();
+        Map<NodeId, Finding> causes = new LinkedHashMap<>();
+        for (PeerEvidence peer : tested) {
+            new PeerCause(peer, own, count.connected() > 0)
+                    .find()
+                    .ifPresent(cause -> causes.put(peer.suspect().member().id(), cause));
+        }
+        int connected =
+                count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
+        boolean excluded = ProblemCode.EVICTED.isIn(own) || ProblemCode.SECRET_OUTDATED.isIn(own);
+        return new Assessment(
+                excluded
+                        ? new PeerCount(count.total(), 0, 0)
+                        : new PeerCount(count.total(), connected, count.idle()),
+                checks.stream().map(check -> relevant(check, causes.values())).toList(),
+                summarise(
+                        causes.values().stream()
+                                .filter(cause -> !own.contains(cause))
+                                .distinct()
+                                .toList(),
+                        connections,
+                        tested),
+                causes);
+    }
+
+    /// A firewall may rightly drop other hosts' packets to the tunnel's port, so that matters only
+    /// if it explains a silent peer.
+    private static CheckResult relevant(CheckResult check, Collection<Finding> causes) {
+        boolean matters =
+                causes.stream()
+                        .anyMatch(
+                                cause ->
+                                        cause.node() == null
+                                                && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(
+                                                        cause));
+        return new CheckResult(
+                check.about(),
+                check.healthy(),
+                check.findings().stream()
+                        .filter(each -> matters || !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(each))
+                        .toList());
+    }
+
+    private static List<Finding> summarise(
+            List<Finding> found, Connections connections, List<PeerEvidence> tested) {
+        List<Suspect> silent = connections.silent();
+        if (found.size() > 1
+                && silent.size() == connections.count().total()
+                && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
+                && tested.stream().noneMatch(PeerEvidence::isConnected)) {
+            // The fault is probably near this node, so do not suggest forgetting the others.
+            return List.of(
+                    ProblemCode.PEER_UNREACHABLE.of(
+                            "no other node has answered since "
+                                    + PeerCause.TIME.format(silent.getLast().since())
+                                    + ", and the cause is unknown",
+                            "if they are running, check this node's network and any upstream firewalls"));
+        }
+        List<Finding> all = new ArrayList<>(found);
+        int untested = silent.size() - tested.size();
+        if (untested > 0
+                && (!found.isEmpty() || tested.stream().anyMatch(PeerEvidence::isConnected))) {
+            all.add(
+                    ProblemCode.PEER_UNREACHABLE.of(
+                            "and " + untested + " more peers do not answer",
+                            "`warren peers` lists all, and `warren why NODE` tests one"));
+        }
+        return all;
+    }
+
+    public List<Finding> findings() {
+        return Stream.concat(CheckResult.findingsOf(local).stream(), remote.stream()).toList();
+    }
+}

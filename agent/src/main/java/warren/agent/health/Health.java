@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.health;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+
+/// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
+/// this. Thread-safe.
+public final class Health {
+    /// How many silent peers are tested and named. If a whole site is cut off, the first few tell
+    /// why.
+    private static final int TESTED = 4;
+
+    /// A test takes over a second, so its result is reused for a tenth of the time that the peer
+    /// has been silent, within these limits.
+    private static final long MIN_REUSE_MILLIS = 1000;
+
+    private static final long MAX_REUSE_MILLIS = 30_000;
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private final Supplier<Map<NodeId, PeerWatch.Contact>> contacts;
+    private final Supplier<List<CheckResult>> local;
+    private final Function<List<Suspect>, List<PeerEvidence>> tester;
+    private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
+
+    /// @param tester tests peers in parallel
+    public Health(
+            Host host,
+            GossipLoop gossip,
+            Supplier<Map<NodeId, PeerWatch.Contact>> contacts,
+            Supplier<List<CheckResult>> local,
+            Function<List<Suspect>, List<PeerEvidence>> tester) {
+        this.host = host;
+        this.gossip = gossip;
+        this.contacts = contacts;
+        this.local = local;
+        this.tester = tester;
+    }
+
+    /// Reuses recent test results.
+    public Assessment assess() {
+        return assess(this::isRecent);
+    }
+
+    /// Tests the silent peers again.
+    public Assessment reassess() {
+        return assess(_ -> false);
+    }
+
+    private Assessment assess(Predicate<PeerEvidence> reusable) {
+        Connections connections = connections();
+        List<Suspect> named = connections.silent().stream().limit(TESTED).toList();
+        results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
+        List<PeerEvidence> tested = new ArrayList<>();
+        List<Suspect> untested = new ArrayList<>();
+        for (Suspect suspect : named) {
+            PeerEvidence known = results.get(suspect.member().id());
+            if (known != null && reusable.test(known)) {
+                tested.add(known);
+            } else {
+                untested.add(suspect);
+            }
+        }
+        for (PeerEvidence fresh : tester.apply(untested)) {
+            results.put(fresh.suspect().member().id(), fresh);
+            tested.add(fresh);
+        }
+        tested.sort(Comparator.comparing(PeerEvidence::handle));
+        return Assessment.of(local.get(), connections, tested);
+    }
+
+    /// Assesses this host and at most one peer, which the caller has tested. Later assessments
+    /// reuse that test.
+    public Assessment assessWith(@Nullable PeerEvidence peer) {
+        if (peer != null) {
+            results.replace(peer.suspect().member().id(), peer);
+        }
+        return Assessment.of(
+                local.get(),
+                new Connections(connections().count(), List.of()),
+                Stream.ofNullable(peer).toList());
+    }
+
+    public Suspect suspect(Member peer) {
+        return connections().silent().stream()
+                .filter(each -> each.member().id().equals(peer.id()))
+                .findFirst()
+                .orElse(new Suspect(peer, host.instant()));
+    }
+
+    private boolean isRecent(PeerEvidence known) {
+        long silentMillis = Duration.between(known.suspect().since(), known.tested()).toMillis();
+        return Duration.between(known.tested(), host.instant()).abs().toMillis()
+                < Math.clamp(silentMillis / 10, MIN_REUSE_MILLIS, MAX_REUSE_MILLIS);
+    }
+
+    private Connections connections() {
+        List<Member> listed =
+                gossip.view().members().stream().filter(each -> each.state().isListed()).toList();
+        return Connections.of(
+                listed, contacts.get(), unanswered(), host.instant(), host.nanoTime());
+    }
+
+    private Map<NodeId, Long> unanswered() {
+        try {
+            return gossip.unanswered();
+        } catch (IOException _) { // a local check reports the stalled loop
+            return Map.of();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import warren.agent.config.AgentConfig;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.health.CheckResult;
+import warren.agent.health.DoctorReport;
+import warren.agent.health.NftablesCheck;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemCode;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.Step;
+import warren.net.IpAddress;
+
+/// `warren doctor` on a host where no node runs.
+record Preflight(Host host, AgentConfig config, Footprint footprint) {
+    private interface PortTest {
+        void run() throws IOException;
+    }
+
+    /// @param known what `status` reports
+    Explanation examine(List<Finding> known) throws IOException {
+        DoctorReport report = new DoctorReport("this host");
+        report.add(new CheckResult("agent", "running, and not in a cluster", known));
+        try (PacketFilter filter = host.openFilter(config.runDirectory());
+                Kernel kernel = host.openKernel()) {
+            NftablesCheck.run(filter, report);
+            report.add(wireguard());
+            Snapshot snapshot = kernel.snapshot();
+            port(
+                    report,
+                    ProblemCode.TUNNEL_PORT_IN_USE,
+                    "UDP " + config.tunnelPort(),
+                    () -> footprint.refuseTakenTunnelPort(snapshot));
+            port(
+                    report,
+                    ProblemCode.JOIN_PORT_IN_USE,
+                    "TCP " + config.joinPort(),
+                    () -> host.refuseTakenJoinPort(config.joinPort()));
+            List<IpAddress> addresses = new HostNetwork(snapshot).ownAddresses();
+            report.add(
+                    CheckResult.of(
+                            "endpoint",
+                            "this host has the addresses " + addresses,
+                            addresses.isEmpty()
+                                    ? ProblemCode.NO_ENDPOINT.of(
+                                            "this host has no address that other nodes can reach",
+                                            "add one, or pass --endpoint to `warren init` or `warren join`")
+                                    : null));
+        }
+        report.note(
+                Step.unknown(report.node(), "firewall", "not tested: that needs a second node"));
+        return report.finish("this host is ready for `warren init` or `warren join`");
+    }
+
+    private CheckResult wireguard() {
+        String kind = host.tunnel().kind();
+        return CheckResult.of(
+                "WireGuard",
+                kind,
+                kind.equals("kernel") || Files.isWritable(Path.of("/dev/net/tun"))
+                        ? null
+                        : ProblemCode.TUN_UNAVAILABLE
+                                .of(
+                                        "the userspace tunnel needs /dev/net/tun",
+                                        "pass that device into this container, or load the module")
+                                .withCommand("modprobe tun"));
+    }
+
+    private static void port(DoctorReport report, ProblemCode code, String about, PortTest test) {
+        try {
+            test.run();
+            report.note(Step.good(report.node(), about, "no other program uses the port"));
+        } catch (IOException e) {
+            report.add(code, Step.bad(report.node(), about, String.valueOf(e.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.why;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.health.PeerEvidence;
+import warren.agent.health.PeerEvidence.Fact;
+import warren.agent.health.Suspect;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.member.MembersView;
+import warren.agent.member.Rejoiner;
+import warren.agent.problem.ProblemCode;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Epoch;
+import warren.control.Finding;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.PathSide;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+
+/// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
+final class PeerTester {
+    /// A peer that answers within this time is spared the other tests.
+    private static final Duration QUICK = Duration.ofMillis(200);
+
+    /// How many members are asked to forward a request.
+    private static final int FORWARDERS = 3;
+
+    /// The tunnel's counters are read this late at most.
+    private static final Duration COUNTER_DELAY = Duration.ofSeconds(6);
+
+    /// A running peer sends a gossip ping or a handshake within this time.
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(15);
+
+    private static final int SHORT_ID = 8;
+
+    private final Inquiries.Parts parts;
+    private final Host host;
+    private final Questioner questioner;
+
+    PeerTester(Inquiries.Parts parts, Questioner questioner) {
+        this.parts = parts;
+        this.host = parts.host();
+        this.questioner = questioner;
+    }
+
+    List<PeerEvidence> testAll(List<Suspect> suspects) {
+        List<Later<PeerEvidence>> all =
+                suspects.stream().map(each -> questioner.begin(() -> test(each, null))).toList();
+        Later.await(host, all, Duration.ofSeconds(12)); // covers two calls to a stalled loop
+        return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
+    }
+
+    /// @param target a container that the peer should check too
+    PeerEvidence test(Suspect suspect, @Nullable IpAddress target) {
+        Member peer = suspect.member();
+        Set<Fact> facts = ConcurrentHashMap.newKeySet();
+        List<Later<?>> running = new ArrayList<>();
+        running.add(
+                questioner.begin(
+                        () ->
+                                questioner.echoes(peer, 0, Examiner.PING)
+                                        && facts.add(Fact.AGENT_REPLY)));
+        Later.await(host, running, QUICK);
+        Later<PathSide> direct = questioner.begin(() -> askSide(peer, target));
+        running.add(direct);
+        Later<PathSide> forwarded = new Later<>();
+        BooleanSupplier probe = null;
+        Finding route = null;
+        try (Kernel kernel = host.openKernel()) {
+            addKnownFacts(suspect, facts);
+            if (!facts.contains(Fact.AGENT_REPLY)) {
+                running.add(
+                        questioner.begin(
+                                () ->
+                                        host.isAnswering(peer.address(), Examiner.PING)
+                                                && facts.add(Fact.PING_REPLY)));
+                forwarded = questioner.begin(() -> askThroughOthers(peer));
+                running.add(forwarded);
+                probe = parts.prober().test(peer.id());
+                route = route(kernel, peer);
+                for (HostPort at : joinAddresses(peer, new HostNetwork(kernel.snapshot()))) {
+                    running.add(questioner.begin(() -> facts.addAll(connect(at))));
+                }
+            }
+        } catch (IOException _) {
+            // Fewer facts leave the cause unknown. A local check reports a stalled loop.
+        }
+        Later.await(host, running, Examiner.ASK.plus(QUICK));
+        if (probe != null) {
+            facts.add(probe.getAsBoolean() ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
+        }
+        PathSide side = direct.value();
+        if (side != null) {
+            facts.add(Fact.AGENT_REPLY);
+        }
+        int port =
+                peer.record().content().endpoints().stream()
+                        .mapToInt(HostPort::port)
+                        .findFirst()
+                        .orElse(parts.config().tunnelPort());
+        return new PeerEvidence(
+                suspect,
+                host.instant(),
+                handle(peer),
+                port,
+                facts,
+                route,
+                side == null ? forwarded.value() : side);
+    }
+
+    private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
+        return parse(questioner.ask(peer, sideRequest(target), Examiner.ASK));
+    }
+
+    private @Nullable PathSide askThroughOthers(Member peer) {
+        List<Member> others =
+                questioner.connected().stream()
+                        .filter(each -> !each.id().equals(peer.id()))
+                        .limit(FORWARDERS)
+                        .toList();
+        List<Questioner.Answer> answers =
+                questioner.askAll(others, sideRequest(null).by(peer.id().toString()), Examiner.ASK);
+        return answers.isEmpty() ? null : parse(answers.getFirst().json());
+    }
+
+    private MemberQuestion sideRequest(@Nullable IpAddress target) {
+        return MemberQuestion.about(
+                MemberQuestion.Ask.SIDE,
+                parts.gossip().view().own().id().toString(),
+                target == null ? null : target.toString());
+    }
+
+    private static @Nullable PathSide parse(byte @Nullable [] answer) {
+        try {
+            return answer == null ? null : Message.read(PathSide.class, answer);
+        } catch (MalformedJsonException _) {
+            return null;
+        }
+    }
+
+    private void addKnownFacts(Suspect suspect, Set<Fact> facts) throws IOException {
+        NodeRecord peer = suspect.member().record();
+        PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
+        if (contact != null
+                && contact.rxBytes() > 0
+                && contact.sinceNews().isAfter(suspect.since().plus(COUNTER_DELAY))
+                && contact.sinceNews().isAfter(host.instant().minus(SEND_INTERVAL))) {
+            facts.add(Fact.STILL_SENDING);
+        }
+        if (contact != null && PeerState.isFresh(contact.lastHandshake(), host.instant())) {
+            facts.add(Fact.SESSION);
+        }
+        // A node behind NAT advertises a private address first, and then the NAT's.
+        if (parts.reconciler().paths().nat() != null
+                && !Public.any(peer.content().endpoints().stream().limit(1).toList())) {
+            facts.add(Fact.BOTH_BEHIND_NAT);
+        }
+        if (Collections.disjoint(
+                parts.gossip().standing().epochs().stream().map(Epoch::tag).toList(),
+                peer.content().epochs())) {
+            facts.add(Fact.NO_COMMON_SECRET);
+        }
+        if (parts.rejoiner().apart().stream().anyMatch(each -> each.id().equals(peer.id()))) {
+            facts.add(Fact.OTHER_SECRET);
+        }
+    }
+
+    private @Nullable Finding route(Kernel kernel, Member peer) throws IOException {
+        List<HostPort> endpoints = peer.record().content().endpoints();
+        boolean routed = endpoints.isEmpty() || parts.reconciler().ways().relay(peer.id()) != null;
+        for (HostPort each : endpoints) {
+            routed |= !each.isLiteral() || kernel.routeTo(each.address()) != null;
+        }
+        return routed
+                ? Lookout.route(
+                                kernel,
+                                kernel.snapshot(),
+                                peer.address(),
+                                host.tunnel().interfaceName())
+                        .finding()
+                : ProblemCode.NO_UNDERLAY_ROUTE.of(
+                        "this host has no route to " + peer.record().name() + " at " + endpoints,
+                        "restore its network connection, or check `ip route`");
+    }
+
+    /// Behind NAT, the peer's addresses may belong to a router or to another host here, whose reply
+    /// would prove nothing.
+    private static List<HostPort> joinAddresses(Member peer, HostNetwork here) {
+        NodeContent content = peer.record().content();
+        return Stream.concat(
+                        Stream.of(HostPort.of(peer.address(), content.joinPort())),
+                        Rejoiner.addresses(peer.record()).stream()
+                                .filter(
+                                        each ->
+                                                each.isLiteral()
+                                                        && !here.has(each.address())
+                                                        && !HostNetwork.isLocal(
+                                                                each.address().toInetAddress()))
+                                .filter(
+                                        each ->
+                                                content.relays().isEmpty()
+                                                        || here.isNear(each.address())))
+                .toList();
+    }
+
+    private Set<Fact> connect(HostPort at) {
+        try {
+            host.dial(at.address().toInetAddress(), at.port()).close();
+            return Set.of(Fact.JOIN_PORT_OPEN);
+        } catch (ConnectException _) {
+            return Set.of(Fact.JOIN_PORT_REFUSED);
+        } catch (IOException _) {
+            return Set.of();
+        }
+    }
+
+    private String handle(Member peer) {
+        MembersView view = parts.gossip().view();
+        String name = peer.record().name();
+        boolean shared =
+                view.own().name().equals(name)
+                        || view.members().stream()
+                                .anyMatch(
+                                        each ->
+                                                each.state().isListed()
+                                                        && each.record().name().equals(name)
+                                                        && !each.id().equals(peer.id()));
+        return shared ? peer.id().toString().substring(0, SHORT_ID) : name;
+    }
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.TestNodes;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+import warren.control.PathSide;
+import warren.control.PeerCount;
+import warren.control.Step;
+
+class AssessmentTest {
+    private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
+
+    private static Member member(int number, MemberState state) {
+        NodeRecord record = TestNodes.node("n" + number, 20 + number).own();
+        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+    }
+
+    private static Stream<String> words(String text) {
+        return text == null || text.equals("healthy")
+                ? Stream.empty()
+                : Stream.of(text.split(" +"));
+    }
+
+    private static List<Finding> findings(String codes) {
+        return words(codes).map(code -> ProblemCode.valueOf(code).of("cause", "remedy")).toList();
+    }
+
+    private static PeerEvidence evidence(
+            Member peer, int silentSeconds, String facts, PathSide remote) {
+        return new PeerEvidence(
+                new Suspect(peer, NOW.minusSeconds(silentSeconds)),
+                NOW,
+                peer.record().name(),
+                51820,
+                words(facts).map(PeerEvidence.Fact::valueOf).collect(Collectors.toSet()),
+                null,
+                remote);
+    }
+
+    private static List<Finding> assess(String local, int connected, List<PeerEvidence> silent) {
+        Connections connections =
+                new Connections(
+                        new PeerCount(connected + silent.size(), connected, 0),
+                        silent.stream().map(PeerEvidence::suspect).toList());
+        return Assessment.of(
+                        List.of(new CheckResult("x", "fine", findings(local))),
+                        connections,
+                        silent.stream().limit(4).toList())
+                .findings();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    # facts | local problems | the peer's | other peers connected | reported
+    AGENT_REPLY | FIREWALL_DROPS_TUNNEL | FIREWALL_DROPS_TUNNEL | 0 |
+    AGENT_REPLY | | FIREWALL_DROPS_GOSSIP | 1 | firewall-drops-gossip
+    PROBE_LOST | | | 1 | peer-unreachable
+    PROBE_LOST | FIREWALL_DROPS_TUNNEL | | 0 | firewall-drops-tunnel
+    PROBE_LOST | FIREWALL_DROPS_TUNNEL | | 1 | peer-unreachable
+    PROBE_LOST | FIREWALL_DROPS_TUNNEL | healthy | 1 | firewall-drops-tunnel
+    PROBE_LOST | DUPLICATE_NAME | | 0 | duplicate-name peer-unreachable
+    PROBE_LOST | | FIREWALL_DROPS_TUNNEL | 1 | firewall-drops-tunnel
+    PROBE_LOST | | healthy | 1 | udp-blocked
+    PROBE_LOST STILL_SENDING | | | 1 | udp-blocked
+    PROBE_LOST JOIN_PORT_OPEN | | | 0 | udp-blocked
+    PROBE_LOST JOIN_PORT_OPEN | RULESET_FAILED | | 0 | ruleset-failed
+    PROBE_LOST JOIN_PORT_OPEN | EVICTED | | 0 | evicted
+    PROBE_LOST JOIN_PORT_REFUSED | | | 1 | peer-agent-down
+    PROBE_LOST PING_REPLY | RECONCILE_FAILED | | 0 | reconcile-failed peer-agent-down
+    PING_REPLY | | | 1 | peer-unreachable
+    PING_REPLY PROBE_REPLY | | | 1 | firewall-drops-gossip
+    PROBE_REPLY STILL_SENDING SESSION | | | 1 | firewall-drops-gossip
+    PROBE_REPLY JOIN_PORT_OPEN | | | 1 | peer-unreachable
+    BOTH_BEHIND_NAT | | healthy | 1 | no-relay
+    BOTH_BEHIND_NAT | | | 1 | peer-unreachable
+    OTHER_SECRET JOIN_PORT_OPEN | SECRET_MISMATCH | | 1 | secret-mismatch
+    NO_COMMON_SECRET | | | 1 | secret-outdated
+    """)
+    void reportsOnlyWhatTheEvidenceSupports(
+            String facts, String local, String remote, int connected, String codes) {
+        PathSide side =
+                remote == null ? null : new PathSide("n1", 0, null, List.of(), findings(remote));
+        List<Finding> found =
+                assess(
+                        local,
+                        connected,
+                        List.of(evidence(member(1, MemberState.DEAD), 90, facts, side)));
+        assertEquals(words(codes).toList(), found.stream().map(Finding::code).toList());
+    }
+
+    @Test
+    void readsTheStepsOfAnOlderAgent() {
+        PathSide side =
+                new PathSide(
+                        "other name",
+                        0,
+                        null,
+                        List.of(Step.bad("x", "firewall", "drops; allow it")));
+        assertEquals(
+                List.of(ProblemCode.FIREWALL_DROPS_TUNNEL.of("drops", "allow it").on("n1")),
+                assess(null, 1, List.of(evidence(member(1, MemberState.ALIVE), 9, null, side))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 90, 1, 1, true",
+        "1, 40, 1, 1, false",
+        "3, 90, 0, 1, false",
+        "9, 90, 1, 5, true"
+    })
+    void suggestsForgetOnlyForLongSilenceWhileOthersAnswer(
+            int silent, int seconds, int connected, int lines, boolean forget) {
+        List<Finding> found =
+                assess(
+                        null,
+                        connected,
+                        IntStream.range(0, silent)
+                                .mapToObj(
+                                        i ->
+                                                evidence(
+                                                        member(i, MemberState.DEAD),
+                                                        seconds,
+                                                        null,
+                                                        null))
+                                .toList());
+        assertEquals(lines, found.size());
+        assertEquals(forget, found.getFirst().remedy().contains("`warren forget n0`"));
+    }
+
+    @Test
+    void aliveWithASessionIsNotConnectedIfPingsGoUnanswered() {
+        List<Member> all =
+                IntStream.range(0, 3).mapToObj(i -> member(i, MemberState.ALIVE)).toList();
+        PeerWatch.Contact session = new PeerWatch.Contact(1, 1, NOW, null, null, NOW);
+        Connections found =
+                Connections.of(
+                        all,
+                        Map.of(all.get(0).id(), session, all.get(1).id(), session),
+                        Map.of(all.get(1).id(), 0L),
+                        NOW,
+                        7_000_000_000L);
+        assertEquals(new PeerCount(3, 1, 1), found.count());
+        assertEquals(List.of(new Suspect(all.get(1), NOW.minusSeconds(7))), found.silent());
+    }
+}
