@@ -34,7 +34,7 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 
 /// Explains paths that begin on this node: tries them, looks at both sides, and has [Diagnosis]
-/// judge. Thread-safe; blocks for three seconds at most.
+/// judge. Thread-safe; blocks for a few seconds.
 final class Examiner {
     /// A handshake and a ping around the world take less.
     static final Duration PING = Duration.ofMillis(800);
