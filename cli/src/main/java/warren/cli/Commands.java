@@ -31,6 +31,7 @@ final class Commands {
                     DoctorCommand.VERB,
                     KeyCommand.VERB,
                     SecretCommand.VERB,
+                    EndpointCommand.VERB,
                     TrustCommand.VERB,
                     EvictCommand.VERB,
                     ForgetCommand.VERB,

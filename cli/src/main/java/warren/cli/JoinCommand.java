@@ -15,6 +15,8 @@ import warren.control.Status;
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
 /// stdin or a file: every user of the machine can read arguments.
 final class JoinCommand {
+    private static final Option VIA =
+            Option.valued("--via", "HOST[:PORT]", "try this address of the member first");
     private static final Option WAIT =
             Option.valued(
                     "--wait",
@@ -29,7 +31,13 @@ final class JoinCommand {
                     "join",
                     "join a cluster with an invitation or token, read from stdin (-) or a file",
                     List.of("-|FILE"),
-                    List.of(Option.NAME, Option.ENDPOINT, WAIT, Option.ALLOW_OVERLAP, Option.JSON),
+                    List.of(
+                            Option.NAME,
+                            Option.ENDPOINT,
+                            VIA,
+                            WAIT,
+                            Option.ALLOW_OVERLAP,
+                            Option.JSON),
                     JoinCommand::run);
 
     private JoinCommand() {}
@@ -49,7 +57,8 @@ final class JoinCommand {
                         token,
                         words.value(Option.NAME),
                         words.values(Option.ENDPOINT),
-                        words.has(Option.ALLOW_OVERLAP));
+                        words.has(Option.ALLOW_OVERLAP),
+                        words.value(VIA));
         Membership membership;
         try (Interruption _ =
                 new Interruption(() -> console.complain(interrupted(console, wait)))) {
@@ -58,6 +67,10 @@ final class JoinCommand {
         if (words.has(Option.JSON)) {
             console.out().println(membership.jsonText());
         } else {
+            if (membership.alreadyMember()) {
+                console.out()
+                        .println("This node is already a member; the invitation was not used.");
+            }
             MembershipText.print(membership, console.out());
         }
         warn(console);

@@ -38,6 +38,12 @@ final class LeaveCommand {
         } else if (!cutOff.isEmpty()) {
             console.out().println("detached containers: " + cutOff);
         }
+        if (left.peersUnreached()) {
+            console.warn(
+                    "this node left, but reached no peer; if the others list it as dead,"
+                            + " run on one of them: warren forget "
+                            + left.id());
+        }
         return Exit.DONE;
     }
 }

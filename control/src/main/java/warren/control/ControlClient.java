@@ -97,6 +97,14 @@ public final class ControlClient {
         return Message.read(Trust.class, http.post("/v1/trust", request.json(), PATIENT));
     }
 
+    public Endpoints endpoints() throws IOException {
+        return Message.read(Endpoints.class, http.get("/v1/endpoints", QUICK));
+    }
+
+    public Endpoints endpoints(EndpointRequest request) throws IOException {
+        return Message.read(Endpoints.class, http.post("/v1/endpoints", request.json(), PATIENT));
+    }
+
     /// Returns the membership that this machine had.
     public Membership leave(LeaveRequest request) throws IOException {
         return Message.read(Membership.class, http.post("/v1/leave", request.json(), PATIENT));

@@ -13,9 +13,19 @@ import warren.control.text.TokenText;
 /// @param endpoints `HOST[:PORT]` where other nodes reach this one; empty for the host's own
 ///     addresses
 /// @param allowOverlap whether host routes may overlap the overlay network
+/// @param via `HOST[:PORT]` of a member, tried before the token's addresses; null for none
 public record JoinRequest(
-        String token, @Nullable String name, List<String> endpoints, boolean allowOverlap)
+        String token,
+        @Nullable String name,
+        List<String> endpoints,
+        boolean allowOverlap,
+        @Nullable String via)
         implements Message {
+    public JoinRequest(
+            String token, @Nullable String name, List<String> endpoints, boolean allowOverlap) {
+        this(token, name, endpoints, allowOverlap, null);
+    }
+
     public JoinRequest(String token, @Nullable String name, List<String> endpoints) {
         this(token, name, endpoints, false);
     }

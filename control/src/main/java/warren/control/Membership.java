@@ -8,5 +8,26 @@ package warren.control;
 /// @param name the node's name
 /// @param id the node's id in hex
 /// @param address the node's address in the tunnel
-public record Membership(String cluster, String network, String name, String id, String address)
-        implements Message {}
+/// @param alreadyMember whether `join` found the node in that cluster and did nothing
+/// @param peersUnreached whether `leave` reached none of the node's peers
+public record Membership(
+        String cluster,
+        String network,
+        String name,
+        String id,
+        String address,
+        boolean alreadyMember,
+        boolean peersUnreached)
+        implements Message {
+    public Membership(String cluster, String network, String name, String id, String address) {
+        this(cluster, network, name, id, address, false, false);
+    }
+
+    public Membership withAlreadyMember() {
+        return new Membership(cluster, network, name, id, address, true, peersUnreached);
+    }
+
+    public Membership withPeersUnreached() {
+        return new Membership(cluster, network, name, id, address, alreadyMember, true);
+    }
+}

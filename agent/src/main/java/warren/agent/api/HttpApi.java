@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
+import warren.control.EndpointRequest;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -65,6 +66,10 @@ public final class HttpApi implements AutoCloseable {
                 .post("/v1/secret/rotate", answer(() -> agent.node().rotate()))
                 .get("/v1/key", answer(() -> agent.node().key()))
                 .post("/v1/key/rotate", answer(() -> agent.node().rotateKey()))
+                .get("/v1/endpoints", answer(() -> agent.node().endpoints()))
+                .post(
+                        "/v1/endpoints",
+                        answer(EndpointRequest.class, it -> agent.node().endpoints(it)))
                 .get("/v1/trust", answer(() -> agent.node().trust()))
                 .post("/v1/trust", answer(TrustRequest.class, it -> agent.node().trust(it)))
                 .post("/v1/evict", answer(NodeRequest.class, it -> agent.node().evict(it)))

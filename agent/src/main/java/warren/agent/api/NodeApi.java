@@ -10,6 +10,8 @@ import warren.control.CniSetup;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
 import warren.control.NodeRef;
@@ -76,4 +78,9 @@ public interface NodeApi {
     NetworkApi networks();
 
     InvitationApi invitations();
+
+    Endpoints endpoints();
+
+    /// Saves and advertises other endpoints.
+    Endpoints endpoints(EndpointRequest request) throws IOException;
 }

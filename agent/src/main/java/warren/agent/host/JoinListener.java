@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinLimiter;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
-import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 
 /// The member's side of the join exchange. It listens on the underlay and serves each connection on
@@ -248,22 +247,11 @@ final class JoinListener implements Closeable {
                 throw new IOException("too many joins at once");
             }
             try {
-                install(wanted);
+                door.install(wanted, source);
                 follow(responder.installed());
             } finally {
                 free.release();
             }
-        }
-
-        private void install(JoinStep.Install wanted) throws IOException {
-            door.install(wanted, source);
-            NodeRecord newcomer = wanted.newcomer().record();
-            LOG.log(
-                    Level.INFO,
-                    "node joined name={0} id={1} source={2}",
-                    newcomer.name(),
-                    newcomer.id(),
-                    source);
         }
     }
 

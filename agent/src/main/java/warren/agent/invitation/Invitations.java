@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.InvitationApi;
 import warren.agent.host.Host;
@@ -43,6 +44,7 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
     private final SavedNode node;
     private final GossipLoop gossip;
     private final Supplier<@Nullable String> exclusion;
+    private final Supplier<List<HostPort>> localSeeds;
     private final InvitationTable table;
 
     /// @param exclusion returns why this node is no longer a member; null while it is one
@@ -51,12 +53,14 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
             SavedNode node,
             NodeFiles files,
             GossipLoop gossip,
-            Supplier<@Nullable String> exclusion)
+            Supplier<@Nullable String> exclusion,
+            Supplier<List<HostPort>> localSeeds)
             throws IOException {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
         this.exclusion = exclusion;
+        this.localSeeds = localSeeds;
         this.table = new InvitationTable(host, files.directory(), node.identity().id());
     }
 
@@ -103,7 +107,7 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
                     "this node has no address that others could reach",
                     "run `warren invite` on another member");
         }
-        return addresses.stream().distinct().toList();
+        return Stream.concat(addresses.stream(), localSeeds.get().stream()).distinct().toList();
     }
 
     @Override

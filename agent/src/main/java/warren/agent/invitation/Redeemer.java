@@ -67,13 +67,22 @@ public final class Redeemer {
     ///
     /// @param objection consulted before the invitation is used
     public JoinToken redeem(JoinInitiator.Objection objection) throws RefusedException {
+        return redeem(invitation.seeds(), null, objection);
+    }
+
+    /// Tries `addresses` instead of the invitation's.
+    ///
+    /// @param hint further advice if none answers
+    public JoinToken redeem(
+            List<HostPort> addresses, @Nullable String hint, JoinInitiator.Objection objection)
+            throws RefusedException {
         List<String> failures = new ArrayList<>();
-        for (HostPort seed : invitation.seeds()) {
+        for (HostPort seed : addresses) {
             for (InetAddress address : resolve(seed, failures)) {
                 try (JoinConnection connection = host.dial(address, seed.port())) {
                     ClusterSecret secret = exchange(connection, objection);
                     Set<HostPort> seeds = new LinkedHashSet<>(List.of(seed));
-                    seeds.addAll(invitation.seeds());
+                    seeds.addAll(addresses);
                     return new JoinToken(invitation.cluster(), secret, List.copyOf(seeds));
                 } catch (RefusedException e) {
                     throw e;
@@ -84,7 +93,8 @@ public final class Redeemer {
         }
         throw refused(
                 "the invitation's issuer did not answer: " + String.join(", ", failures),
-                "start its agent and open that TCP port, or run `warren invite` on a member that this host can reach",
+                "start its agent and open that TCP port, or run `warren invite` on a member that this host can reach"
+                        + (hint == null ? "" : "; " + hint),
                 true);
     }
 

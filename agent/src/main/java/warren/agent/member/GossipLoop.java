@@ -74,6 +74,8 @@ public final class GossipLoop implements KeyPublisher {
     private @Nullable GossipSocket socket;
     private boolean viewOutdated;
     private boolean namesOutdated;
+    private boolean deferringNames;
+    private @Nullable Collection<NamedAddress> deferredNames;
 
     // Read by any thread.
     private volatile MembersView view;
@@ -82,11 +84,13 @@ public final class GossipLoop implements KeyPublisher {
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
     private volatile int unnamed;
     private volatile boolean namesCurrent;
+    private volatile long heardNanos;
 
     /// @param node as loaded or just created; its own record must have been saved
     public GossipLoop(
             Host host, SavedNode node, NodeFiles files, int port, MemberListener listener) {
         this.host = host;
+        this.heardNanos = host.nanoTime();
         this.loop = host.loop("gossip", this::duty);
         this.node = node;
         this.files = files;
@@ -173,9 +177,24 @@ public final class GossipLoop implements KeyPublisher {
     public void publishNames(Collection<NamedAddress> own) {
         loop.offer(
                 () -> {
-                    unnamed = gossip.publishNames(own, host.nanoTime());
-                    reschedule();
+                    deferredNames = own;
+                    publishDeferredNames();
                 });
+    }
+
+    /// Signs no names until this node has a new record. Their sequence numbers derive from the
+    /// record's, so an earlier run with this record may have used them. Call it before [#start].
+    public void deferNames() {
+        deferringNames = true;
+    }
+
+    private void publishDeferredNames() {
+        if (deferredNames != null
+                && (!deferringNames || ledger.own().sequence() > node.own().sequence())) {
+            unnamed = gossip.publishNames(deferredNames, host.nanoTime());
+            deferredNames = null;
+            reschedule();
+        }
     }
 
     /// How many of this node's names other nodes are not told: there is no room for them.
@@ -298,6 +317,11 @@ public final class GossipLoop implements KeyPublisher {
         return deafness;
     }
 
+    /// Whether a datagram has come through the tunnel after this time.
+    public boolean hasHeardSince(long nanos) {
+        return heardNanos - nanos > 0;
+    }
+
     public List<KnownNode> known() throws IOException {
         return loop.call(gossip::known, PATIENCE);
     }
@@ -403,6 +427,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private long duty(long nowNanos) throws IOException {
+        publishDeferredNames();
         long next = gossip.onTimer(nowNanos);
         if (socket == null || !socket.isOpen()) {
             next = earlier(next, openSocket(nowNanos));
@@ -459,6 +484,7 @@ public final class GossipLoop implements KeyPublisher {
         if (payload.length <= Gossip.MAX_DATAGRAM) { // thousands may wait
             loop.offer(
                     () -> {
+                        heardNanos = host.nanoTime();
                         gossip.onDatagram(from, payload, host.nanoTime());
                         networks.refresh();
                         if (!namesCurrent) {

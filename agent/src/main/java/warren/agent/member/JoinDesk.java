@@ -4,6 +4,8 @@ package warren.agent.member;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,6 +40,8 @@ import warren.net.IpAddress;
 
 /// This node's answers in join exchanges: who may join, and what newcomers are told. Thread-safe.
 public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeable {
+    private static final Logger LOG = System.getLogger(JoinDesk.class.getName());
+
     /// An evicted node that is running calls some member at least every 15 seconds.
     private static final long CALLS_REMEMBERED_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -105,7 +109,9 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
 
     /// The token with which others join. It lists this node's endpoints first, then those of other
     /// members, so that it still works if one seed is dead.
-    public JoinToken token() throws RefusedException {
+    ///
+    /// @param fallbacks addresses that no record advertises, listed last
+    public JoinToken token(List<HostPort> fallbacks) throws RefusedException {
         String reason = outcast.get();
         if (reason != null) {
             throw new RefusedException(new Problem("no token: " + reason, null));
@@ -118,11 +124,12 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
         gossip.view().members().stream()
                 .filter(member -> member.state() == MemberState.ALIVE)
                 .forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
+        seeds.addAll(fallbacks);
         if (seeds.isEmpty()) {
             throw new RefusedException(
                     new Problem(
                             "this node has no address that others could reach",
-                            "give it one, or init with --endpoint HOST"));
+                            "give it one, or run `warren endpoint --set HOST`"));
         }
         return new JoinToken(
                 node.cluster().id(),
@@ -160,8 +167,16 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
             throw new IOException(
                     "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
         }
+        boolean known = gossip.isMember(record.id());
         gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(wanted.newcomer().record().id(), source);
+        LOG.log(
+                known ? Level.DEBUG : Level.INFO,
+                "{0} name={1} id={2} source={3}",
+                known ? "member resynchronized" : "node joined",
+                record.name(),
+                record.id(),
+                source);
     }
 
     /// That the port is shut, and one sentence for each evicted node that connected lately.

@@ -6,7 +6,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.AgentApi;
 import warren.agent.api.CniAnswer;
@@ -16,7 +18,6 @@ import warren.agent.host.Host;
 import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.keys.KeyRotation;
 import warren.agent.loop.Loop;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
@@ -26,8 +27,6 @@ import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.join.Invitation;
 import warren.cluster.node.Instance;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.InitRequest;
@@ -37,7 +36,6 @@ import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
-import warren.wireguard.X25519;
 
 /// The daemon behind the API. It is idle until told to init or join, and then runs the node, also
 /// after a restart. If the node on disk cannot run, it reports why and keeps trying. Methods may be
@@ -76,6 +74,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// What is wrong with the state directory, or missing from it.
     private volatile @Nullable Finding stateProblem;
 
+    /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
+    private volatile @Nullable Finding joinFailure;
+
     private final Loop keeper;
 
     /// Owned by the loop `keeper`.
@@ -109,7 +110,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tryToResume();
         } else {
             noteState(files.directory().mend());
-            node.parts().health.setStateProblem(stateProblem);
+
+            if (stateProblem == null) {
+                node.catchUp();
+            }
             node.parts().invitations.poll();
             node.parts().desk.open(config.joinPort());
             node.parts().pendingDialer.poll();
@@ -123,6 +127,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
             LOG.log(Level.WARNING, "{0}", problem.line());
         }
         stateProblem = problem;
+        JoinedNode node = joined;
+        if (node != null) {
+            node.parts().health.setStateProblem(problem);
+        }
     }
 
     private void tryToResume() {
@@ -137,7 +145,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 // Looks at the host only at the start, and then only while remains were found
                 // there.
                 boolean look = joined == null && (!keeper.isRunning() || stateProblem != null);
-                noteState(look ? footprint.remains() : null);
+                if (joined != null) {
+                    noteState(files.directory().mend());
+                } else {
+                    noteState(look ? footprint.remains() : null);
+                }
             }
         } catch (IOException e) {
             stumble(
@@ -172,14 +184,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tunnel.use(TunnelName.choose(config.interfaceName(), files, kernel.snapshot()));
         }
         files.saveInterface(config.interfaceName(), tunnel.interfaceName());
-        SavedNode node = saved.withOwn(nextInstance(saved));
+        Restart prepared = Restart.prepare(host, files, saved, config.joinPort());
+        SavedNode node = prepared.node();
         long previousStart = Instance.startedAt(saved.own().content().instance());
-        if (ClockWatch.isBehind(
-                host, previousStart)) { // first, because the new record erases the evidence
-            KeyRotation.saveClockWentBack(files, node.own().content().wireguardKey());
-        }
-        files.saveRecords(node.cluster(), node.own(), node.others());
-        JoinedNode resumed = JoinedNode.start(host, config, node, files);
+        JoinedNode resumed = JoinedNode.start(host, config, prepared, files);
         joined = resumed;
         resumed.startedBefore(previousStart);
         LOG.log(
@@ -188,18 +196,6 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 node.settings().name(),
                 node.identity().id(),
                 node.cluster().id());
-    }
-
-    /// Signs the record of this start, with a new instance id and a higher sequence number.
-    private NodeRecord nextInstance(SavedNode saved) {
-        NodeContent content =
-                saved.own()
-                        .content()
-                        .restarted(
-                                Instance.draw(host.instant().getEpochSecond(), host.random()),
-                                new X25519().publicKey(saved.tunnelKey()),
-                                config.joinPort());
-        return NodeRecord.sign(content, saved.identity(), saved.cluster().id());
     }
 
     @Override
@@ -216,9 +212,28 @@ public final class Daemon implements AgentApi, AutoCloseable {
                         .cluster()
                         .equals(present.parts().node.cluster().id())) {
             present.answers().requireMember();
-            return present.membership();
+            return present.membership().withAlreadyMember();
         }
-        return become(maker -> maker.joining(request));
+        return become(
+                maker -> {
+                    try {
+                        return maker.joining(request);
+                    } catch (IOException e) {
+                        joinFailure = joinFailure(e);
+                        throw e;
+                    }
+                });
+    }
+
+    private static Finding joinFailure(IOException failure) {
+        Problem problem =
+                failure instanceof RefusedException refused
+                        ? refused.problem()
+                        : new Problem(String.valueOf(failure.getMessage()), null);
+        return ProblemCode.JOIN_FAILED.of(
+                "the last `warren join` failed: "
+                        + problem.error().replaceFirst("^cannot join: ", ""),
+                Objects.requireNonNullElse(problem.hint(), "fix that and join again"));
     }
 
     private interface Making {
@@ -273,6 +288,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             }
         }
         unanswered = null;
+        joinFailure = null;
         stateProblem = null;
         joined = node;
         if (made.welcome() == null) {
@@ -331,11 +347,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
             if (joined != null || !request.force()) {
                 JoinedNode node = running();
                 ended = node.membership();
-                node.leave(request.force());
+                if (!node.leave(request.force())) {
+                    ended = ended.withPeersUnreached();
+                }
                 node.close();
                 joined = null;
             }
             footprint.clear();
+            joinFailure = null;
             obstacle = null;
             stateProblem = null;
             LOG.log(Level.INFO, "left the cluster");
@@ -349,7 +368,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Status status() {
         Finding state = stateProblem;
-        List<Finding> problems = state == null ? List.of() : List.of(state);
+        List<Finding> problems =
+                Stream.concat(Stream.ofNullable(state), Stream.ofNullable(joinFailure)).toList();
         Finding reason = obstacle;
         JoinedNode node = joined;
         if (node != null) {

@@ -17,6 +17,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
+import warren.cluster.node.MemberState;
 import warren.control.Finding;
 import warren.control.Membership;
 import warren.control.Problem;
@@ -32,13 +33,18 @@ final class JoinedNode implements AutoCloseable {
     /// second, to three other nodes each time.
     private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// Several gossip probes, each of which a reachable peer answers.
+    private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final NodeParts parts;
     private final NodeAnswers answers;
 
     private @Nullable Closeable events;
+    private volatile long instance;
 
     private JoinedNode(NodeParts parts) {
         this.parts = parts;
+
         this.answers = new NodeAnswers(parts);
     }
 
@@ -59,7 +65,17 @@ final class JoinedNode implements AutoCloseable {
     /// Starts a node whose files are saved.
     static JoinedNode start(Host host, AgentConfig config, SavedNode node, NodeFiles files)
             throws IOException {
+        return start(host, config, new Restart(node, node.own().content().instance()), files);
+    }
+
+    static JoinedNode start(Host host, AgentConfig config, Restart restart, NodeFiles files)
+            throws IOException {
+        SavedNode node = restart.node();
         JoinedNode joined = make(host, config, node, files);
+        joined.instance = restart.instance();
+        if (node.own().content().instance() != restart.instance()) {
+            joined.parts.gossip.deferNames();
+        }
         try {
             joined.events = host.watch(joined.parts.reconciler::wake);
             joined.parts.gossip.start();
@@ -144,6 +160,19 @@ final class JoinedNode implements AutoCloseable {
         parts.clock.startedAt(epochSeconds);
     }
 
+    /// Publishes the record of this start, unless that has been done.
+    void catchUp() {
+        if (parts.gossip.view().own().content().instance() != instance) {
+            parts.gossip.publish(
+                    content ->
+                            content.restarted(
+                                            instance,
+                                            content.wireguardKey(),
+                                            parts.config.joinPort())
+                                    .withSequence(content.sequence()));
+        }
+    }
+
     Membership membership() {
         return parts.report.membership();
     }
@@ -167,7 +196,9 @@ final class JoinedNode implements AutoCloseable {
 
     /// Tells the other nodes that this one leaves, and detaches its containers. The caller then
     /// closes the node and deletes the membership on disk.
-    void leave(boolean force) throws IOException {
+    ///
+    /// @return false if there are peers to tell and none was in contact
+    boolean leave(boolean force) throws IOException {
         List<Container> attached = parts.reconciler.attached();
         if (!attached.isEmpty() && !force) {
             throw new RefusedException(
@@ -186,6 +217,7 @@ final class JoinedNode implements AutoCloseable {
             parts.attachments.detach(container.name());
         }
         ending(parts.secretRotator::stop).close();
+        boolean reached = !hasPeers() || awaitContact();
         parts.gossip.leave();
         try {
             parts.host.sleep(FAREWELL_NANOS);
@@ -193,5 +225,29 @@ final class JoinedNode implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         parts.prober.endRelay();
+        return reached;
+    }
+
+    private boolean hasPeers() {
+        return parts.rejoiner.outcast() == null
+                && parts.gossip.view().members().stream()
+                        .anyMatch(
+                                it ->
+                                        it.state() != MemberState.LEFT
+                                                && it.state() != MemberState.FORGOTTEN);
+    }
+
+    /// Peers do not acknowledge a leave, so contact is checked just before it.
+    private boolean awaitContact() {
+        long start = parts.host.nanoTime();
+        try {
+            while (!parts.gossip.hasHeardSince(start)
+                    && parts.host.nanoTime() - start < CONTACT_NANOS) {
+                parts.host.sleep(TimeUnit.MILLISECONDS.toNanos(50));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return parts.gossip.hasHeardSince(start);
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.InvitationApi;
@@ -10,6 +11,7 @@ import warren.agent.api.NodeApi;
 import warren.agent.report.AddressTable;
 import warren.agent.report.NamedNodes;
 import warren.agent.report.UnequalTrust;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.store.PendingPeer;
 import warren.control.AddressReport;
@@ -19,6 +21,8 @@ import warren.control.CniSetup;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
 import warren.control.NodeRef;
@@ -78,6 +82,16 @@ public final class NodeAnswers implements NodeApi {
         if (outcast != null) {
             throw new RefusedException(new Problem(outcast, null));
         }
+    }
+
+    @Override
+    public Endpoints endpoints() {
+        return new NodeEndpoints(parts).current();
+    }
+
+    @Override
+    public Endpoints endpoints(EndpointRequest request) throws IOException {
+        return new NodeEndpoints(parts).replace(request.endpoints());
     }
 
     @Override
@@ -195,7 +209,10 @@ public final class NodeAnswers implements NodeApi {
 
     @Override
     public Token token() throws IOException {
-        return new Token(parts.desk.token().encode());
+        List<HostPort> fallbacks = new ArrayList<>(parts.reconciler.localSeeds());
+        // The first seed is the address given to `join --via`, if any.
+        parts.settings.current().seeds().stream().limit(1).forEach(fallbacks::add);
+        return new Token(parts.desk.token(fallbacks).encode());
     }
 
     @Override

@@ -4,7 +4,6 @@ package warren.agent.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +124,13 @@ final class NodeMaker {
         ranges = ranges.orAllowing(request.allowOverlap());
         boolean invited = Invitation.hasPrefix(request.token());
         JoinToken token = invited ? redeem(request) : token(request.token());
+        if (!invited) {
+            token =
+                    new JoinToken(
+                            token.cluster(),
+                            token.secret(),
+                            JoinSeeds.of(request.via(), token.seeds()));
+        }
         files.allowOverlap(request.allowOverlap());
         try {
             return joining(token, settings(request, token.seeds()));
@@ -139,7 +145,11 @@ final class NodeMaker {
                                     "try again",
                                     true)
                             : new Problem(
-                                    "cannot join: " + e.getMessage(), null, e.reason() == null));
+                                    "cannot join: " + e.getMessage(),
+                                    e.reason() == null && !invited
+                                            ? JoinSeeds.natHint("token", token.seeds())
+                                            : null,
+                                    e.reason() == null));
         }
     }
 
@@ -150,7 +160,9 @@ final class NodeMaker {
         Keys keys = new Keys(redeemer.identity(), host.random());
         // Reject a bad name or endpoint before it costs a use. Any secret tag will do for that.
         content(settings(request, invitation.seeds()), keys, invitation.cluster(), 1);
-        JoinToken token = redeemer.redeem(this::routeConflict);
+        List<HostPort> seeds = JoinSeeds.of(request.via(), invitation.seeds());
+        JoinToken token =
+                redeemer.redeem(seeds, JoinSeeds.natHint("invitation", seeds), this::routeConflict);
         attempt = new Attempt(token.cluster(), keys);
         return token;
     }
@@ -271,34 +283,7 @@ final class NodeMaker {
     }
 
     private List<HostPort> endpoints(List<String> texts) throws RefusedException {
-        List<HostPort> endpoints = new ArrayList<>();
-        for (String text : texts) {
-            try {
-                HostPort endpoint = HostPort.parse(text, config.tunnelPort());
-                refuseUnreachable(endpoint);
-                endpoints.add(endpoint);
-            } catch (IllegalArgumentException e) {
-                throw new RefusedException(
-                        new Problem("not an endpoint: " + e.getMessage(), "write HOST[:PORT]"));
-            }
-        }
-        if (endpoints.size() > NodeContent.MAX_ENDPOINTS) {
-            throw new RefusedException(
-                    new Problem("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null));
-        }
-        return endpoints;
-    }
-
-    private static void refuseUnreachable(HostPort endpoint) throws RefusedException {
-        if (!endpoint.isLiteral()) {
-            return;
-        }
-        if (HostNetwork.isLocal(endpoint.address().toInetAddress())) {
-            throw new RefusedException(
-                    new Problem(
-                            "no other machine reaches this node at " + endpoint.host(),
-                            "use an underlay address, or omit --endpoint"));
-        }
+        return NodeEndpoints.parse(texts, config.tunnelPort());
     }
 
     private NodeContent content(NodeSettings settings, Keys keys, ClusterId cluster, int secretTag)

@@ -32,6 +32,7 @@ import warren.agent.reconcile.TunnelStep;
 import warren.agent.report.StatusReport;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
+import warren.agent.store.SettingsFile;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.TunnelKeys;
 import warren.agent.why.Inquiries;
@@ -53,6 +54,7 @@ final class NodeParts {
     final PacketFilter filter;
     final Prober prober;
     final Paths paths;
+    final SettingsFile settings;
     final TrustedSubnets trusted;
     final TunnelStep tunnel;
     final GossipLoop gossip;
@@ -106,12 +108,9 @@ final class NodeParts {
                         notices,
                         this::wake);
         this.paths = new Paths(NodeAddress.inside(node.cluster()), prober, this::wake);
+        this.settings = new SettingsFile(files, node.settings());
         this.trusted =
-                new TrustedSubnets(
-                        files,
-                        config.trusted(),
-                        node.cluster().network().prefix(),
-                        node.settings());
+                new TrustedSubnets(config.trusted(), node.cluster().network().prefix(), settings);
         this.tunnel =
                 new TunnelStep(
                         host.tunnel(),
@@ -144,6 +143,7 @@ final class NodeParts {
                                 filter,
                                 containers,
                                 trusted,
+                                settings,
                                 paths,
                                 prober,
                                 keyRotation,
@@ -169,7 +169,8 @@ final class NodeParts {
         this.rejoiner = back;
         this.pendingDialer = new PendingPeerDialer(host, gossip, back);
         containers.avoid(gossip::pendingPeers);
-        this.invitations = new Invitations(host, node, files, gossip, back::outcast);
+        this.invitations =
+                new Invitations(host, node, files, gossip, back::outcast, reconciler::localSeeds);
         this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener(), invitations);
         this.secretRotator =
                 new SecretRotator(

@@ -34,8 +34,10 @@ import warren.agent.path.Ways;
 import warren.agent.probe.Prober;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
+import warren.agent.store.SettingsFile;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.address.AddressPlan;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -69,6 +71,7 @@ public final class Reconciler {
             PacketFilter filter,
             Containers containers,
             TrustedSubnets trusted,
+            SettingsFile settings,
             Paths paths,
             Prober prober,
             KeyRotation keyRotation,
@@ -149,6 +152,11 @@ public final class Reconciler {
     /// Whether this node has an address to tell others.
     public boolean isReachable() {
         return publisher.isReachable();
+    }
+
+    /// The host's own addresses with the join port, whether or not they are advertised.
+    public List<HostPort> localSeeds() {
+        return publisher.localSeeds();
     }
 
     /// How each peer is reached, as the last pass found it.
@@ -309,7 +317,11 @@ public final class Reconciler {
         parts.keyRotation().advance(tunnel.contacts(), tunnel::useKey);
         tunnel.apply(tunnel.wishes(facts, ways.all(), nowNanos), host.instant(), host.nanoTime());
         parts.prober().keysApplied(gossip.view().own(), facts.expected());
-        containers.sweep(snapshot.links().stream().map(Link::name).toList(), ways.mtu());
+        try {
+            containers.sweep(snapshot.links().stream().map(Link::name).toList(), ways.mtu());
+        } catch (IOException e) { // a full disk must not keep the routes from being set
+            found.add(ReconcileStatus.failure(e));
+        }
         network.apply(facts, ways, link.index(), found);
     }
 

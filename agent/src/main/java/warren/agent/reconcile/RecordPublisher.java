@@ -14,13 +14,14 @@ import warren.cluster.node.RecordBudget;
 import warren.net.IpPrefix;
 
 /// Keeps the endpoints, claims, trusted subnets and relays in this node's record current. Confined
-/// to the reconcile loop, except for [#isReachable].
+/// to the reconcile loop, except for [#isReachable] and [#localSeeds].
 final class RecordPublisher {
     private final Reconciler.Parts parts;
     private final GossipLoop gossip;
     private final VxlanStep vxlan;
     private final List<IpPrefix> overlay;
     private volatile boolean reachable = true;
+    private volatile List<HostPort> localSeeds = List.of();
 
     RecordPublisher(Reconciler.Parts parts, GossipLoop gossip, VxlanStep vxlan) {
         this.parts = parts;
@@ -34,6 +35,7 @@ final class RecordPublisher {
         List<HostPort> endpoints = endpoints(underlay);
         List<IpPrefix> trusted = vxlan.trusted();
         reachable = !endpoints.isEmpty();
+        localSeeds = Paths.announced(List.of(), underlay, overlay, parts.config().joinPort());
         var claims = parts.containers().claims();
         PathNews found = parts.prober().news();
         gossip.publish(
@@ -48,7 +50,7 @@ final class RecordPublisher {
     }
 
     List<HostPort> endpoints(HostNetwork underlay) {
-        List<HostPort> said = parts.node().settings().endpoints();
+        List<HostPort> said = parts.settings().current().endpoints();
         return parts.paths()
                 .withOutside(
                         said,
@@ -61,5 +63,9 @@ final class RecordPublisher {
 
     boolean isReachable() {
         return reachable;
+    }
+
+    List<HostPort> localSeeds() {
+        return localSeeds;
     }
 }

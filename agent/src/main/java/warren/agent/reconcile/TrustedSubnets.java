@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TrustedSubnet;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.NodeSettings;
+import warren.agent.store.SettingsFile;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.RecordBudget;
 import warren.control.Problem;
@@ -21,21 +20,21 @@ import warren.net.IpPrefix;
 /// The subnets that this node trusts: those of its configuration, and those that it was told,
 /// which it keeps. Changed on the reconcile loop, read by any thread.
 public final class TrustedSubnets {
-    private final NodeFiles files;
+
     private final List<IpPrefix> configured;
     private final IpPrefix overlay;
-    private volatile NodeSettings settings;
+    private final SettingsFile settings;
 
-    public TrustedSubnets(
-            NodeFiles files, List<IpPrefix> configured, IpPrefix overlay, NodeSettings settings) {
-        this.files = files;
+    public TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, SettingsFile settings) {
         this.configured = configured;
         this.overlay = overlay;
         this.settings = settings;
     }
 
     public List<IpPrefix> all() {
-        return Stream.concat(configured.stream(), settings.trusted().stream()).distinct().toList();
+        return Stream.concat(configured.stream(), settings.current().trusted().stream())
+                .distinct()
+                .toList();
     }
 
     /// Does what `warren trust` asks for; done already, it does nothing.
@@ -50,7 +49,7 @@ public final class TrustedSubnets {
                     "this machine has no address in " + subnet,
                     "name the LAN's own subnet, the same on all its nodes; `ip addr` shows it");
         }
-        List<IpPrefix> told = new ArrayList<>(settings.trusted());
+        List<IpPrefix> told = new ArrayList<>(settings.current().trusted());
         told.remove(subnet);
         if (request.remove() && configured.contains(subnet)) {
             throw refused(
@@ -67,14 +66,12 @@ public final class TrustedSubnets {
             int excess =
                     recordExcess.applyAsInt(
                             Stream.concat(configured.stream(), told.stream()).distinct().toList());
-            if (excess > 0 && !settings.trusted().contains(subnet)) {
+            if (excess > 0 && !settings.current().trusted().contains(subnet)) {
                 throw refused(
                         RecordBudget.overflow("trusting " + subnet, excess), RecordBudget.REMEDY);
             }
         }
-        NodeSettings changed = settings.withTrusted(told);
-        files.saveSettings(changed);
-        settings = changed;
+        settings.save(settings.current().withTrusted(told));
         return all();
     }
 

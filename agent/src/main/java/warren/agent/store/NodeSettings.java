@@ -29,6 +29,10 @@ public record NodeSettings(
         return new NodeSettings(name, endpoints, seeds, subnets);
     }
 
+    public NodeSettings withEndpoints(List<HostPort> changed) {
+        return new NodeSettings(name, changed, seeds, trusted);
+    }
+
     byte[] json() {
         ObjectNode tree = JsonMapper.shared().createObjectNode().put("name", name);
         tree.putArray("endpoints").addAll(texts(endpoints));

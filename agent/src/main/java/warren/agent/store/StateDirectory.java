@@ -196,8 +196,8 @@ public final class StateDirectory {
                             + " ("
                             + reason(e)
                             + ")",
-                    "free space there or make it writable. Until then, do not restart"
-                            + " the agent; new containers cannot be attached");
+                    "free space there or make it writable. Until then, "
+                            + "new containers cannot be attached");
         } finally {
             lock.unlock();
         }

@@ -29,6 +29,8 @@ import warren.control.ControlClient;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
@@ -228,6 +230,16 @@ class HttpApiTest {
         public SecretStatus rotate() {
             return new SecretStatus(
                     4, 2, List.of(new SecretStatus.Waiting("n", "i", true)), List.of());
+        }
+
+        @Override
+        public Endpoints endpoints() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Endpoints endpoints(EndpointRequest request) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

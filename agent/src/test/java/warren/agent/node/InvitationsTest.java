@@ -226,7 +226,7 @@ final class InvitationsTest {
     @Test
     void joiningAgainSucceedsOnlyInTheSameCluster() throws Exception {
         NewInvitation invitation = invite(2);
-        assertEquals(join(first, invitation), join(first, invitation));
+        assertEquals(join(first, invitation).withAlreadyMember(), join(first, invitation));
         assertEquals("open", api().list().getFirst().state());
         assertFalse(refusal("is a node of cluster", agents.init("other"), invitation).retryable());
     }

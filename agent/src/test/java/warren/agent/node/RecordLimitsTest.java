@@ -54,7 +54,7 @@ final class RecordLimitsTest {
         Daemon daemon = agents.new Agent("b").daemon();
         assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240))));
         assertTooLong(() -> daemon.join(new JoinRequest(token, "b", endpoints(240))));
-        assertEquals(Status.uninitialised(List.of()), daemon.status());
+        assertEquals(Status.State.UNINITIALISED, daemon.status().state());
         assertEquals(List.of(), seed.node().peers());
     }
 

@@ -294,7 +294,7 @@ public final class JoinInitiator implements AutoCloseable {
                     "the cluster at "
                             + host
                             + " has rotated its secret since this token was printed: print another"
-                            + " with `warren token`";
+                            + " with `warren token`, or use `warren invite`";
             case ADDRESS_TAKEN ->
                     "another node of the cluster at "
                             + host

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 public final class RecordBudget {
     /// How a user makes room.
     public static final String REMEDY =
-            "detach containers with fixed addresses, remove a trusted subnet, or leave and join"
-                    + " again with fewer or shorter --endpoint names";
+            "detach containers with fixed addresses, remove a trusted subnet, or set fewer"
+                    + " or shorter names with `warren endpoint --set`";
 
     private static final int RELEASE_LENGTH =
             NodeRecordCodec.releaseFields(EnumSet.allOf(Capability.class), ReleaseVersion.CURRENT)

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import warren.agent.kernel.HostNetwork;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
+import warren.control.Endpoints;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.net.IpPrefix;
+
+/// Validates, shows and changes the endpoints that an operator configures. Thread-safe.
+final class NodeEndpoints {
+    private final NodeParts parts;
+
+    NodeEndpoints(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    Endpoints current() {
+        return new Endpoints(
+                texts(parts.settings.current().endpoints()),
+                texts(parts.gossip.view().own().content().endpoints()));
+    }
+
+    Endpoints replace(List<String> texts) throws IOException {
+        List<HostPort> endpoints =
+                parse(texts, parts.config.tunnelPort()).stream().distinct().toList();
+        List<IpPrefix> overlay = NodeAddress.inside(parts.node.cluster());
+        for (HostPort each : endpoints) {
+            if (each.isLiteral() && overlay.stream().anyMatch(it -> it.contains(each.address()))) {
+                throw new RefusedException(
+                        new Problem(
+                                each.host() + " is inside the overlay network",
+                                "use an underlay address"));
+            }
+        }
+        parts.reconciler.change(() -> save(endpoints));
+        parts.reconciler.passNow();
+        NodeRecord _ = parts.gossip.recordAbove(0); // waits for the record that the pass queued
+        return current();
+    }
+
+    private void save(List<HostPort> endpoints) throws IOException {
+        int excess = RecordBudget.excess(parts.gossip.wanted().withEndpoints(endpoints));
+        if (excess > 0 && !endpoints.isEmpty()) {
+            throw new RefusedException(
+                    new Problem(
+                            RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY));
+        }
+        parts.settings.save(parts.settings.current().withEndpoints(endpoints));
+    }
+
+    private static List<String> texts(List<HostPort> endpoints) {
+        return endpoints.stream().map(HostPort::toString).toList();
+    }
+
+    static List<HostPort> parse(List<String> texts, int defaultPort) throws RefusedException {
+        List<HostPort> endpoints = new ArrayList<>();
+        for (String text : texts) {
+            try {
+                HostPort endpoint = HostPort.parse(text, defaultPort);
+                refuseUnreachable(endpoint);
+                endpoints.add(endpoint);
+            } catch (IllegalArgumentException e) {
+                throw new RefusedException(
+                        new Problem("not an endpoint: " + e.getMessage(), "write HOST[:PORT]"));
+            }
+        }
+        if (endpoints.size() > NodeContent.MAX_ENDPOINTS) {
+            throw new RefusedException(
+                    new Problem("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null));
+        }
+        return endpoints;
+    }
+
+    private static void refuseUnreachable(HostPort endpoint) throws RefusedException {
+        if (!endpoint.isLiteral()) {
+            return;
+        }
+        if (HostNetwork.isLocal(endpoint.address().toInetAddress())) {
+            throw new RefusedException(
+                    new Problem(
+                            "no other machine reaches this node at " + endpoint.host(),
+                            "use an underlay address, or omit --endpoint"));
+        }
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import warren.agent.host.Host;
+import warren.agent.keys.KeyRotation;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.SavedNode;
+import warren.cluster.node.Instance;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// The record with which a saved node starts. A new record is used only once it is saved, so that
+/// no sequence number is signed twice. Until then the node runs with its previous record.
+///
+/// @param instance the instance ID of this start, which clone detection needs in the record
+record Restart(SavedNode node, long instance) {
+    /// @throws ProblemException if nothing can be saved and the previous record is unusable
+    static Restart prepare(Host host, NodeFiles files, SavedNode saved, int joinPort)
+            throws IOException {
+        NodeContent previous = saved.own().content();
+        long instance = Instance.draw(host.instant().getEpochSecond(), host.random());
+        PublicKey key = new X25519().publicKey(saved.tunnelKey());
+        NodeRecord next =
+                NodeRecord.sign(
+                        previous.restarted(instance, key, joinPort),
+                        saved.identity(),
+                        saved.cluster().id());
+        boolean clockBehind = ClockWatch.isBehind(host, Instance.startedAt(previous.instance()));
+        try {
+            if (clockBehind) { // first, because the new record erases the evidence
+                KeyRotation.saveClockWentBack(files, key);
+            }
+            files.saveRecords(saved.cluster(), next, saved.others());
+            return new Restart(saved.withOwn(next), instance);
+        } catch (IOException e) {
+            if (clockBehind) {
+                throw blocked("the clock went back, so this node needs a new WireGuard key", e);
+            }
+            if (!key.equals(previous.wireguardKey())) {
+                throw blocked("this node must finish an interrupted key rotation", e);
+            }
+            return new Restart(saved, instance);
+        }
+    }
+
+    private static ProblemException blocked(String reason, IOException failure) {
+        return new ProblemException(
+                ProblemCode.STATE_UNWRITABLE.of(
+                        reason + ", but " + failure.getMessage(), "it then starts automatically"),
+                failure);
+    }
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.Agent;
+import warren.agent.keys.KeyRotation;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
+import warren.cluster.join.JoinToken;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeRecord;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
+import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
+import warren.control.RefusedException;
+import warren.control.Status;
+import warren.control.TrustRequest;
+
+/// Joining, changing endpoints, restarting and leaving under adverse conditions, in memory.
+class NodeLifecycleTest {
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+
+    @BeforeEach
+    void start() throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        a = agents.init("a");
+        b = agents.join("b", a);
+        a.attach();
+        b.attach();
+        agents.settle();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        agents.close();
+    }
+
+    @Test
+    void endpointsAreSavedAndTokensKeepTheLocalAddress() throws IOException {
+        Endpoints detected = a.daemon().node().endpoints();
+        List<String> wanted = List.of("203.0.113.7:4000");
+        assertEquals(wanted, a.daemon().node().endpoints(new EndpointRequest(wanted)).advertised());
+        a.daemon().node().trust(new TrustRequest("192.168.0.0/24", true));
+        a.restart();
+        agents.pass(Duration.ofSeconds(10));
+        assertEquals(new Endpoints(wanted, wanted), a.daemon().node().endpoints());
+        assertEquals(
+                List.of("203.0.113.7", "192.168.0.3", "192.168.0.2"),
+                JoinToken.parse(a.daemon().node().token().token()).seeds().stream()
+                        .map(HostPort::host)
+                        .toList());
+        assertEquals(detected, a.daemon().node().endpoints(new EndpointRequest(List.of())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "10.100.0.1", "a b", ""})
+    void unusableEndpointsAreRefused(String text) throws IOException {
+        assertThrows(
+                RefusedException.class,
+                () -> a.daemon().node().endpoints(new EndpointRequest(List.of(text))));
+        assertEquals(List.of(), a.saved().settings().endpoints());
+    }
+
+    @Test
+    void statusShowsAFailedJoinUntilViaSucceeds() throws IOException {
+        JoinToken real = JoinToken.parse(a.daemon().node().token().token());
+        String token =
+                new JoinToken(
+                                real.cluster(),
+                                real.secret(),
+                                List.of(new HostPort("172.31.5.2", 51820)))
+                        .encode();
+        Daemon c = agents.new Agent("c").daemon();
+        assertThrows(RefusedException.class, () -> c.join(new JoinRequest(token, "c", List.of())));
+        assertTrue(c.status().problems().getFirst().contains("only private addresses"));
+        c.join(new JoinRequest(token, "c", List.of(), false, "192.168.0.2"));
+        assertFalse(c.status().findings().stream().anyMatch(ProblemCode.JOIN_FAILED::matches));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaveSaysWhetherItReachedAPeer(boolean cutOff) throws IOException {
+        agents.network().connect((_, _) -> !cutOff);
+        assertEquals(cutOff, b.daemon().leave(new LeaveRequest(true)).peersUnreached());
+    }
+
+    @Test
+    void bootsWithItsPreviousRecordAndCatchesUp() throws IOException {
+        b.powerOff();
+        agents.pass(Duration.ofMinutes(1));
+        NodeRecord before = b.saved().own();
+        blockWrites();
+        b.restart();
+        agents.pass(Duration.ofSeconds(40));
+        agents.settle();
+        assertTrue(ProblemCode.STATE_UNWRITABLE.matches(b.daemon().status().findings().getFirst()));
+        assertEquals("alive", a.daemon().node().peers().getFirst().state());
+        assertEquals(before, a.saved().others().getFirst().record());
+
+        allowWrites();
+        assertNotEquals(before.content().instance(), b.saved().own().content().instance());
+        assertEquals(b.saved().own(), a.saved().others().getFirst().record());
+        assertEquals(List.of(), b.daemon().status().problems());
+        assertEquals(List.of(), a.daemon().status().problems());
+    }
+
+    @Test
+    void anInterruptedKeyRotationWaitsForTheDisk() throws IOException {
+        b.powerOff();
+        new NodeFiles(StateDirectory.open(b.file("")))
+                .saveTunnelKey(KeyRotation.generate(new Random(5)));
+        blockWrites();
+        b.restart();
+        assertEquals(Status.State.FAILED, b.daemon().status().state());
+        assertTrue(ProblemCode.STATE_UNWRITABLE.matches(b.daemon().status().findings().getFirst()));
+        allowWrites();
+        agents.settle();
+    }
+
+    private List<Path> obstacles() {
+        return Stream.of(
+                        "records",
+                        "probe",
+                        "key-age",
+                        "addresses",
+                        "containers.json",
+                        "names",
+                        "secrets")
+                .map(name -> b.file(name + ".new/obstacle"))
+                .toList();
+    }
+
+    private void blockWrites() throws IOException {
+        for (Path each : obstacles()) {
+            Files.createDirectories(each);
+        }
+    }
+
+    private void allowWrites() throws IOException {
+        for (Path each : obstacles()) {
+            Files.delete(each);
+        }
+        agents.pass(Duration.ofSeconds(15));
+    }
+}
