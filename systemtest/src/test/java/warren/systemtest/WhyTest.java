@@ -172,7 +172,7 @@ final class WhyTest {
         a.machine().sh("ip route del 10.100.0.0/26 proto 119 || ip route flush proto 119");
         expect(a, null, CB, "a reaches 10.100.0.3"); // the agent has put it back
         a.machine().sh("ip route add 10.100.0.3/32 dev eth0");
-        expect(a, null, CB, "on a, this host sends packets for 10.100.0.3 to eth0");
+        expect(a, null, CB, "on a, the route 10.100.0.3/32 dev eth0 takes overlay traffic");
         expect(b, "ca", "b", "a reaches b");
     }
 

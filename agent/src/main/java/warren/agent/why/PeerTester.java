@@ -20,6 +20,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.MembersView;
 import warren.agent.member.Rejoiner;
+import warren.agent.path.PublicAddresses;
 import warren.agent.problem.ProblemCode;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.HostPort;
@@ -170,7 +171,9 @@ final class PeerTester {
         }
         // A node behind NAT advertises a private address first, and then the NAT's.
         if (parts.reconciler().paths().nat() != null
-                && !Public.any(peer.content().endpoints().stream().limit(1).toList())) {
+                && peer.content().endpoints().stream()
+                        .limit(1)
+                        .noneMatch(PublicAddresses::isPublic)) {
             facts.add(Fact.BOTH_BEHIND_NAT);
         }
         if (Collections.disjoint(
