@@ -2,8 +2,11 @@
 package warren.agent.firewall;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import warren.agent.firewall.NftScript.Hook;
+import warren.agent.kernel.VxlanDevice;
+import warren.cluster.probe.Probe;
 import warren.linux.netfilter.Nftables;
 
 /// Two named counters for one kind of packet, before and after the host's own filters. The
@@ -16,11 +19,20 @@ enum CounterPair {
     /// New connections between containers.
     FORWARD4,
     FORWARD6,
+    /// The first replies of those connections.
+    ESTABLISHED4,
+    ESTABLISHED6,
+    /// Path probes on the VXLAN port.
+    VXLAN_IN,
+    VXLAN_OUT,
     DNS,
     NEIGHBOUR_DISCOVERY;
 
+    /// The UDP ports of gossip and diagnostics.
+    static final String AGENT_PORTS = "821-822";
+
     /// @param containers whether the node has any
-    static void addAll(NftScript script, boolean containers) {
+    static void addAll(NftScript script, boolean containers, List<NftRuleset.VxlanSender> senders) {
         for (CounterPair pair : values()) {
             script.counter(pair.counter("offered"));
             script.counter(pair.counter("passed"));
@@ -28,13 +40,31 @@ enum CounterPair {
         TUNNEL_IN.add(script, Hook.EARLY_INPUT, Hook.LATE_INPUT, "udp dport $port");
         TUNNEL_OUT.add(script, Hook.EARLY_OUTPUT, Hook.LATE_OUTPUT, "udp sport $port");
         // SpoofingRules has the other half, ahead of the host's reverse path filter.
-        script.add(Hook.LATE_INPUT, "iifname $tunnel ip6 daddr $nodes " + AGENT.count("passed"));
+        script.add(
+                Hook.LATE_INPUT,
+                "iifname $tunnel ip6 daddr $nodes udp dport "
+                        + AGENT_PORTS
+                        + " "
+                        + AGENT.count("passed"));
+        if (!senders.isEmpty()) {
+            script.set(
+                    "wr_vxlan_peers",
+                    "typeof ip saddr",
+                    senders.stream().map(NftRuleset.VxlanSender::address));
+            String probe = "udp dport %d @th,64,32 %#x ".formatted(VxlanDevice.PORT, Probe.MAGIC);
+            VXLAN_IN.add(
+                    script, Hook.EARLY_INPUT, Hook.LATE_INPUT, probe + "ip saddr @wr_vxlan_peers");
+            VXLAN_OUT.add(
+                    script,
+                    Hook.EARLY_OUTPUT,
+                    Hook.LATE_OUTPUT,
+                    probe + "ip daddr @wr_vxlan_peers");
+        }
         if (!containers) {
             return;
         }
-        String forwarded = "ct state new iifname @wr_inside oifname @wr_inside meta nfproto ";
-        FORWARD4.add(script, Hook.EARLY_FORWARD, Hook.LATE_FORWARD, forwarded + "ipv4");
-        FORWARD6.add(script, Hook.EARLY_FORWARD, Hook.LATE_FORWARD, forwarded + "ipv6");
+        addForwarded(script, Hook.EARLY_FORWARD, "offered");
+        addForwarded(script, Hook.LATE_FORWARD, "passed");
         DNS.add(
                 script,
                 Hook.EARLY_INPUT,
@@ -45,6 +75,19 @@ enum CounterPair {
                 Hook.EARLY_INPUT,
                 Hook.LATE_INPUT,
                 "iifname $containers icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert }");
+    }
+
+    /// Once conntrack has assured a connection, its packets cost one comparison.
+    private static void addForwarded(NftScript script, Hook hook, String side) {
+        String chain = "wr_count_" + side;
+        script.add(
+                hook,
+                "ct status & assured != assured iifname @wr_inside oifname @wr_inside jump "
+                        + chain);
+        script.add(chain, "ct state new meta nfproto ipv4 " + FORWARD4.count(side));
+        script.add(chain, "ct state new meta nfproto ipv6 " + FORWARD6.count(side));
+        script.add(chain, "ct state established meta nfproto ipv4 " + ESTABLISHED4.count(side));
+        script.add(chain, "ct state established meta nfproto ipv6 " + ESTABLISHED6.count(side));
     }
 
     private void add(NftScript script, Hook before, Hook after, String match) {

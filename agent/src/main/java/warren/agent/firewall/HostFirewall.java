@@ -4,10 +4,7 @@ package warren.agent.firewall;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.NodeNetwork;
-import warren.linux.netfilter.Nftables;
 import warren.net.IpPrefix;
 
 /// Lets the overlay network through the host's own packet filters. Docker has the chain FORWARD of
@@ -75,76 +72,16 @@ public final class HostFirewall {
         }
     }
 
-    /// Says what to do where something on the host has dropped all new connections between
-    /// containers since the guard was written last, which it is at each change of nftables, or all
-    /// that they ask for names or by neighbour discovery. Null where some passed, or none came. Any
-    /// thread.
-    ///
-    /// @param overlay the prefixes of containers and nodes
-    public static @Nullable String complaint(List<IpPrefix> overlay) {
-        try (Nftables nftables = Nftables.open()) {
-            if (isDropped(nftables, CounterPair.FORWARD4)) {
-                return complaint(overlay, "IPv4", chains("forward"));
-            }
-            if (isDropped(nftables, CounterPair.FORWARD6)) {
-                return complaint(overlay, "IPv6", chains("forward"));
-            }
-            if (isDropped(nftables, CounterPair.DNS)) {
-                return "this host's firewall drops DNS queries from containers; allow UDP"
-                        + " and TCP port 53 to "
-                        + NodeNetwork.GATEWAY_IPV4;
-            }
-            if (isDropped(nftables, CounterPair.NEIGHBOUR_DISCOVERY)) {
-                return "this host's firewall drops neighbour discovery, so IPv6 to and from"
-                        + " its containers fails; allow ICMPv6 from the interfaces "
-                        + NodeNetwork.CONTAINER_LINKS
-                        + "*";
-            }
-        } catch (IOException _) {
-            // Without a guard nothing is forwarded, and that is said already.
-        }
-        return null;
-    }
-
-    private static boolean isDropped(Nftables nftables, CounterPair counters) throws IOException {
-        return counters.offered(nftables) > 0 && counters.passed(nftables) == 0;
-    }
-
-    static String complaint(List<IpPrefix> overlay, String family, List<String> chains) {
-        // In the tables of iptables our rules come first.
-        List<String> others =
-                chains.stream().filter(chain -> !chain.endsWith(" filter FORWARD")).toList();
-        List<String> suspects = others.isEmpty() ? chains : others;
-        String start =
-                "this host's firewall drops all "
-                        + family
-                        + " packets between containers"
-                        + (suspects.isEmpty()
-                                ? ""
-                                : " (nftables: " + String.join(", ", suspects) + ")");
-        if (suspects.stream().noneMatch(chain -> chain.startsWith("inet firewalld "))) {
-            return start
-                    + "; allow forwarding from and to "
-                    + overlay.stream().map(IpPrefix::toString).collect(Collectors.joining(", "));
-        }
-        return start
-                + "; run: firewall-cmd --permanent --zone=trusted"
-                + overlay.stream()
-                        .map(prefix -> " --add-source=" + prefix)
-                        .collect(Collectors.joining())
-                + " && firewall-cmd --reload";
-    }
-
-    /// The filter chains of other programs.
-    ///
-    /// @param hook where the kernel calls these chains: `forward`, `input`, `output`
-    static List<String> chains(String hook) throws IOException {
-        try (Nftables nftables = Nftables.open()) {
-            return nftables.chains().stream()
-                    .filter(chain -> hook.equals(chain.filterHook()))
-                    .filter(chain -> !chain.table().equals(NftRuleset.TABLE))
-                    .map(chain -> chain.family() + " " + chain.table() + " " + chain.name())
-                    .toList();
-        }
+    /// Admits gossip, diagnostics and probes. [SpoofingRules] confines node addresses to the
+    /// tunnel.
+    static List<String> nodeRules(IpPrefix nodes) {
+        return List.of(
+                "-A %s -s %2$s -d %2$s -p udp -m udp --dport %3$s -j ACCEPT"
+                        .formatted(
+                                Iptables.NODES_CHAIN,
+                                nodes,
+                                CounterPair.AGENT_PORTS.replace('-', ':')),
+                "-A %s -s %2$s -d %2$s -p udp -m udp --dport %3$d -j ACCEPT"
+                        .formatted(Iptables.NODES_CHAIN, nodes, NftRuleset.INSIDE_PORT));
     }
 }

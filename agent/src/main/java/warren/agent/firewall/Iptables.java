@@ -25,6 +25,7 @@ record Iptables(String program) {
     private static final Logger LOG = System.getLogger(Iptables.class.getName());
 
     static final String CHAIN = "WARREN";
+    static final String NODES_CHAIN = CHAIN + "-NODES";
 
     private static final Pattern WORD_WITH_QUOTE = Pattern.compile("\\S*\"\\S*");
 
@@ -37,6 +38,7 @@ record Iptables(String program) {
 
     private static final Hook FORWARD = new Hook("FORWARD", CHAIN);
     private static final Hook INPUT = new Hook("INPUT", CHAIN + "-DNS");
+    private static final Hook INPUT6 = new Hook("INPUT", NODES_CHAIN);
 
     /// Containers may ask this node's resolver. The guard drops what others send there.
     private static final List<String> DNS_RULES =
@@ -69,7 +71,8 @@ record Iptables(String program) {
 
     /// Which of the chains that matter here exist in the nftables backend.
     private static List<String> nftChains(String family) throws IOException {
-        Set<String> names = Set.of(FORWARD.builtIn, FORWARD.ours, INPUT.builtIn, INPUT.ours);
+        Set<String> names =
+                Set.of(FORWARD.builtIn, FORWARD.ours, INPUT.builtIn, INPUT.ours, INPUT6.ours);
         try (Nftables nftables = Nftables.open()) {
             return nftables.chains().stream()
                     .filter(chain -> chain.family().equals(family))
@@ -96,18 +99,20 @@ record Iptables(String program) {
     }
 
     /// What each chain of ours should consist of.
-    private Map<Hook, List<String>> wanted(List<String> forwarding) {
+    private Map<Hook, List<String>> wanted(List<String> rules) {
+        List<String> forwarding = startingWith(rules, "-A " + CHAIN + " ");
         return program.startsWith("ip6")
-                ? Map.of(FORWARD, forwarding)
+                ? Map.of(
+                        FORWARD, forwarding, INPUT6, startingWith(rules, "-A " + NODES_CHAIN + " "))
                 : Map.of(FORWARD, forwarding, INPUT, DNS_RULES);
     }
 
     /// Whether all that judges anything leads first to our chains.
     ///
-    /// @param forwarding the rules of [#CHAIN]
-    boolean holds(List<String> forwarding) throws IOException {
+    /// @param rules of [#CHAIN] and [#NODES_CHAIN]
+    boolean holds(List<String> rules) throws IOException {
         List<String> listed = list();
-        return wanted(forwarding).entrySet().stream()
+        return wanted(rules).entrySet().stream()
                 .allMatch(each -> holds(each.getKey(), each.getValue(), listed));
     }
 
@@ -123,12 +128,12 @@ record Iptables(String program) {
 
     /// Makes it hold, in one transaction.
     ///
-    /// @param forwarding as `iptables -S` prints them
-    void set(List<String> forwarding) throws IOException {
+    /// @param all as `iptables -S` prints them
+    void set(List<String> all) throws IOException {
         List<String> listed = list();
         List<String> chains = new ArrayList<>();
         List<String> script = new ArrayList<>();
-        wanted(forwarding)
+        wanted(all)
                 .forEach(
                         (hook, rules) -> {
                             if (!holds(hook, rules, listed)) {
@@ -147,7 +152,7 @@ record Iptables(String program) {
     void remove() throws IOException {
         List<String> listed = list();
         List<String> script = new ArrayList<>();
-        for (Hook hook : List.of(FORWARD, INPUT)) {
+        for (Hook hook : List.of(FORWARD, INPUT, INPUT6)) {
             if (listed.contains("-N " + hook.ours)) {
                 script.addAll(jumpsDeleted(hook, listed));
                 script.add("-F " + hook.ours);
@@ -167,7 +172,7 @@ record Iptables(String program) {
     /// The rules of the chains that matter here. iptables-nft cannot list a table in which any
     /// chain
     /// has a native nftables rule, as Tailscale writes them, so it is then asked chain by chain. An
-    /// unreadable chain is left alone, and [HostFirewall#complaint] reports if it drops packets.
+    /// unreadable chain is left alone, and [DropMonitor] reports if it drops packets.
     private List<String> list() throws IOException {
         try {
             return Tool.run("", installed(), "-w", "-S").lines().toList();

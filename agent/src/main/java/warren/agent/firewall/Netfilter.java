@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
 /// The real packet filters, of the namespace that the agent runs in: nftables and iptables.
 public final class Netfilter implements PacketFilter {
     private final NftTable table;
     private final HostFirewall firewall = new HostFirewall();
-    private volatile @Nullable NftRuleset loaded;
+    private final DropMonitor monitor = new DropMonitor();
+    private List<String> nodeRules = List.of();
 
     /// @param runDirectory for state that lasts as long as the kernel's
     public Netfilter(Path runDirectory) {
@@ -41,7 +41,8 @@ public final class Netfilter implements PacketFilter {
         if (table.set(wanted)) {
             firewall.doubt();
         }
-        loaded = wanted;
+        monitor.watch(wanted, table.generation());
+        nodeRules = HostFirewall.nodeRules(wanted.nodes());
     }
 
     @Override
@@ -51,42 +52,18 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public void open(List<String> rules) throws IOException {
-        firewall.open(rules);
+        firewall.open(Stream.concat(rules.stream(), nodeRules.stream()).toList());
     }
 
     @Override
     public boolean isOpen() {
+        monitor.sampleIfDue(System.nanoTime());
         return firewall.standsInLegacy();
     }
 
     @Override
     public List<Finding> drops() {
-        NftRuleset rules = loaded;
-        if (rules == null) {
-            return List.of();
-        }
-        return Stream.of(
-                        finding(
-                                ProblemCode.FIREWALL_DROPS_TUNNEL,
-                                PortCheck.complaint(PortCheck.tunnel(rules.ports().tunnel()))),
-                        finding(
-                                ProblemCode.FIREWALL_DROPS_GOSSIP,
-                                PortCheck.complaint(List.of(PortCheck.agent(rules.nodes())))),
-                        finding(
-                                ProblemCode.FIREWALL_DROPS_FORWARDING,
-                                HostFirewall.complaint(
-                                        Stream.concat(
-                                                        rules.overlay().stream(),
-                                                        Stream.of(rules.nodes()))
-                                                .toList())))
-                .flatMap(it -> it)
-                .toList();
-    }
-
-    private static Stream<Finding> finding(ProblemCode code, @Nullable String line) {
-        return Stream.ofNullable(line)
-                .map(it -> it.split("; ", 2))
-                .map(it -> code.of(it[0], it[1]));
+        return monitor.findings(System.nanoTime());
     }
 
     @Override

@@ -100,7 +100,7 @@ public record NftRuleset(
         }
         IsolationRules.addForwarding(script, isolation, borrowed);
         if (counted) {
-            CounterPair.addAll(script, !containers.isEmpty());
+            CounterPair.addAll(script, !containers.isEmpty(), senders);
         }
         IsolationRules.addNodeAccess(script, served);
         if (probed) {

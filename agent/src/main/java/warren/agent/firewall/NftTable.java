@@ -129,6 +129,11 @@ final class NftTable implements AutoCloseable {
         }
     }
 
+    /// The generation of nftables at which the table was last loaded or verified.
+    int generation() {
+        return generation;
+    }
+
     /// The features that the loaded rules do without.
     Set<NftFeature> missing() {
         return missing;

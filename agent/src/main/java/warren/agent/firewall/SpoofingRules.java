@@ -10,6 +10,9 @@ import warren.agent.kernel.VxlanDevice;
 /// Anti-spoofing: overlay addresses appear only on Warren's interfaces, and each container sends
 /// only from its own. Declares the set `wr_inside` of those interfaces.
 final class SpoofingRules {
+    /// The set of overlay IPv4 addresses that recently sent to this host over the underlay.
+    static final String CONFLICTS = "wr_conflicts";
+
     /// Source routes would take packets past the checks of their destination.
     ///
     /// The tunnel's datagrams are sent without DF, so "fragmentation needed" about one is forged.
@@ -28,7 +31,15 @@ final class SpoofingRules {
             iifname "lo" accept
             iifname $gwbridge ip saddr != $overlay4 ip daddr $overlay4 accept
             ip daddr $gateway meta l4proto { tcp, udp } th dport 53 $drop
+            ip saddr $overlay4 goto wr_conflict
             goto wr_underlay
+            """;
+
+    /// A container that is being attached or detached is not a host on the underlay.
+    private static final String CONFLICT =
+            """
+            iifname != $containers iifname != $gwbridge meta pkttype host ip daddr != $overlay4 update @wr_conflicts { ip saddr }
+            $drop
             """;
 
     private static final String FROM_CONTAINER =
@@ -43,7 +54,6 @@ final class SpoofingRules {
 
     private static final String UNDERLAY =
             """
-            ip saddr $overlay4 $drop
             ip daddr $overlay4 $drop
             ip6 saddr $overlay6 $drop
             ip6 daddr $overlay6 $drop
@@ -72,10 +82,17 @@ final class SpoofingRules {
                 """
                 ip daddr $overlay4 accept
                 ip6 daddr $overlay6 accept
-                ip6 saddr $nodes ip6 daddr $nodes %s accept
+                %s
+                ip6 saddr $nodes ip6 daddr $nodes accept
                 $drop
                 """
-                        .formatted(counted ? CounterPair.AGENT.countOffered() : ""));
+                        .formatted(
+                                counted
+                                        ? "ip6 saddr $nodes ip6 daddr $nodes udp dport "
+                                                + CounterPair.AGENT_PORTS
+                                                + " "
+                                                + CounterPair.AGENT.countOffered()
+                                        : ""));
         if (!rules.containers().isEmpty()) {
             List<String> links = rules.containers().stream().map(NftRuleset.Pin::link).toList();
             inside.addAll(links);
@@ -93,7 +110,14 @@ final class SpoofingRules {
         }
         script.add(Hook.PREROUTING, FROM_OTHERS);
         script.set("wr_inside", "typeof iifname", inside.stream().map(NftScript::quote));
-        script.add(Hook.POSTROUTING, "oifname @wr_inside accept\ngoto wr_underlay");
+        script.add(
+                Hook.POSTROUTING,
+                "oifname @wr_inside accept\nip saddr $overlay4 $drop\ngoto wr_underlay");
+        script.set(
+                CONFLICTS,
+                "typeof ip saddr; flags dynamic, timeout; timeout 30s; size 16",
+                Stream.empty());
+        script.add("wr_conflict", CONFLICT);
         script.add("wr_underlay", UNDERLAY);
     }
 

@@ -7,13 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.linux.namespace.NetworkNamespace;
-import warren.net.IpPrefix;
 
 /// Rules in real tables of iptables, in network namespaces of the test's own.
 @Tag("root")
@@ -166,52 +164,19 @@ class HostFirewallTest {
                 });
     }
 
-    @Test
-    void itBlamesTheChainThatItHasNoRulesIn() {
-        List<IpPrefix> overlay = List.of(IpPrefix.parse("10.100.0.0/16"));
-        assertEquals(
-                "this host's firewall drops all IPv4 packets between containers"
-                        + " (nftables: inet other through); allow forwarding from and to"
-                        + " 10.100.0.0/16",
-                HostFirewall.complaint(
-                        overlay, "IPv4", List.of("ip filter FORWARD", "inet other through")));
-        assertTrue(
-                HostFirewall.complaint(overlay, "IPv4", List.of("inet firewalld filter_FORWARD"))
-                        .endsWith(
-                                "; run: firewall-cmd --permanent --zone=trusted"
-                                        + " --add-source=10.100.0.0/16 && firewall-cmd --reload"));
-    }
-
-    @Test
-    void itNamesTheChainsOfOthersThatJudgeForwardedPackets() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"ip6tables-nft", "ip6tables-legacy"})
+    void gossipIsAdmittedUntilTheRulesAreRemoved(String iptables) throws IOException {
         inNamespace(
                 () -> {
-                    run("nft add table inet other");
-                    run("nft add chain inet other inbound { type filter hook input priority 0; }");
-                    run(
-                            "nft add chain inet other through { type filter hook forward priority 5;"
-                                    + " policy drop; }");
-                    run("iptables-nft -P FORWARD DROP");
-                    Tool.run(
-                            new NftRuleset(
-                                            "wg0",
-                                            List.of(
-                                                    IpPrefix.parse("10.100.0.0/16"),
-                                                    IpPrefix.parse("fd22::/48")),
-                                            IpPrefix.parse("::/0"),
-                                            List.of(),
-                                            List.of(),
-                                            new NftRuleset.Ports(1, 1, 0),
-                                            List.of(),
-                                            NftRuleset.Isolation.NONE,
-                                            List.of())
-                                    .text(Set.of()),
-                            "nft",
-                            "-f",
-                            "-");
-                    assertEquals(
-                            List.of("inet other through", "ip filter FORWARD"),
-                            HostFirewall.chains("forward"));
+                    run(iptables + " -P INPUT DROP");
+                    String before = run(iptables + " -S");
+                    List<String> rules = HostFirewall.nodeRules(Rulesets.FULL.nodes());
+                    new HostFirewall().open(rules);
+                    assertTrue(run(iptables + " -S").contains("--dport 821:822 -j ACCEPT"));
+                    assertTrue(new Iptables(iptables).holds(rules));
+                    HostFirewall.remove();
+                    assertEquals(before, run(iptables + " -S"));
                 });
     }
 }

@@ -92,7 +92,8 @@ class NftRulesetTest {
                 """,
                 chain("wr_isolation").replaceAll("counter reject .*", "REFUSE"));
         assertTrue(
-                chain("wr_early_forward").matches("(?s).*jump wr_isolation.*forward4_offered.*"));
+                chain("wr_early_forward")
+                        .matches("(?s).*jump wr_isolation.*jump wr_count_offered.*"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package warren.linux.netfilter;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,8 @@ public final class Nftables implements AutoCloseable {
     private static final int NFTA_OBJ_DATA = 4;
     private static final int NFTA_COUNTER_PACKETS = 2;
     private static final int NFT_OBJECT_COUNTER = 1;
+    private static final int NFTA_SET_ELEM_KEY = 1;
+    private static final int NFTA_DATA_VALUE = 1;
 
     private static final int NFPROTO_UNSPEC = 0;
     static final int NFPROTO_INET = 1;
@@ -76,6 +79,29 @@ public final class Nftables implements AutoCloseable {
                         ? null
                         : values(PayloadReader.of(data).attributes()).get(NFTA_COUNTER_PACKETS);
         return number(operation, packets, Long.BYTES).getLong();
+    }
+
+    /// The keys in a set of an `inet` table, in network byte order.
+    public List<byte[]> keys(String table, String set) throws IOException {
+        PayloadWriter query =
+                head(NFPROTO_INET)
+                        .string(TableFingerprint.NFTA_TABLE_NAME, table)
+                        .string(TableFingerprint.NFTA_SET_ELEM_LIST_SET, set);
+        List<byte[]> keys = new ArrayList<>();
+        for (NetlinkMessage part : dump(TableFingerprint.NFT_MSG_GETSETELEM, query)) {
+            AttributeReader elements =
+                    TableFingerprint.list(
+                            values(part), TableFingerprint.NFTA_SET_ELEM_LIST_ELEMENTS);
+            while (elements.next()) {
+                byte[] key =
+                        values(TableFingerprint.list(values(elements.nested()), NFTA_SET_ELEM_KEY))
+                                .get(NFTA_DATA_VALUE);
+                if (key != null) {
+                    keys.add(key);
+                }
+            }
+        }
+        return keys;
     }
 
     /// The chains of all tables that see IP packets.

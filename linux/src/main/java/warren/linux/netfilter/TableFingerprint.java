@@ -18,22 +18,23 @@ import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 
 /// Hashes what decides the fate of packets in one `inet` table: its flags, chains, rules and set
-/// elements, but not the values of counters. For one use.
+/// elements, but not the values of counters or elements that expire. For one use.
 final class TableFingerprint {
     // Numbers of `include/uapi/linux/netfilter/nf_tables.h`.
     private static final int NFT_MSG_GETTABLE = 1;
     private static final int NFT_MSG_GETRULE = 7;
     private static final int NFT_MSG_GETSET = 10;
-    private static final int NFT_MSG_GETSETELEM = 13;
+    static final int NFT_MSG_GETSETELEM = 13;
     private static final int NFTA_RULE_CHAIN = 2;
     private static final int NFTA_RULE_EXPRESSIONS = 4;
     private static final int NFTA_EXPR_NAME = 1;
     private static final int NFTA_SET_NAME = 2;
-    private static final int NFTA_SET_ELEM_LIST_SET = 2;
-    private static final int NFTA_SET_ELEM_LIST_ELEMENTS = 3;
+    private static final int NFTA_SET_TIMEOUT = 11;
+    static final int NFTA_SET_ELEM_LIST_SET = 2;
+    static final int NFTA_SET_ELEM_LIST_ELEMENTS = 3;
 
     /// The attribute with the table's name, in every kind of message.
-    private static final int NFTA_TABLE_NAME = 1;
+    static final int NFTA_TABLE_NAME = 1;
 
     private static final byte[] COUNTER = "counter\0".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
@@ -62,7 +63,9 @@ final class TableFingerprint {
                 .forEach(chain -> chain.values().forEach(digest::update));
         dump(NFT_MSG_GETRULE, query()).forEach(this::addRule);
         for (Map<Integer, byte[]> set : dump(NFT_MSG_GETSET, query())) {
-            addSet(set.getOrDefault(NFTA_SET_NAME, EMPTY));
+            if (!set.containsKey(NFTA_SET_TIMEOUT)) {
+                addSet(set.getOrDefault(NFTA_SET_NAME, EMPTY));
+            }
         }
         return HexFormat.of().formatHex(digest.digest());
     }
@@ -92,7 +95,7 @@ final class TableFingerprint {
         elements.forEach(digest::update);
     }
 
-    private static AttributeReader list(Map<Integer, byte[]> attributes, int type) {
+    static AttributeReader list(Map<Integer, byte[]> attributes, int type) {
         return PayloadReader.of(attributes.getOrDefault(type, EMPTY)).attributes();
     }
 

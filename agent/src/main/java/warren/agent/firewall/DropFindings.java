@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Turns losses into findings.
+record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
+    /// Other traffic may be filtered selectively on purpose, so it counts only if none passes.
+    private static final Set<CounterPair> ESSENTIAL =
+            Set.of(CounterPair.TUNNEL_IN, CounterPair.TUNNEL_OUT, CounterPair.AGENT);
+
+    List<Finding> of(Map<CounterPair, RecentLoss> losses) {
+        List<Finding> found = new ArrayList<>();
+        losses.forEach(
+                (pair, loss) -> {
+                    if (ESSENTIAL.contains(pair) ? loss.isLossy() : loss.isBlocked()) {
+                        found.add(describe(pair, loss.share()));
+                    }
+                });
+        return found;
+    }
+
+    static Finding conflict(NftRuleset rules, List<IpAddress> sources) {
+        return ProblemCode.OVERLAY_ADDRESS_ON_UNDERLAY.of(
+                "Warren drops underlay packets from "
+                        + sources.stream()
+                                .map(IpAddress::toString)
+                                .sorted()
+                                .collect(Collectors.joining(", "))
+                        + " because the overlay network uses "
+                        + rules.overlay().getFirst(),
+                "give the sender an address outside that range, or recreate the cluster with another --network");
+    }
+
+    private Finding describe(CounterPair pair, String share) {
+        int port = rules.ports().tunnel();
+        String own = "own firewall drops " + share + " packets that ";
+        String open = "allow UDP " + port + " in both directions";
+        return switch (pair) {
+            case TUNNEL_IN ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_TUNNEL,
+                            own + "arrive at UDP " + port,
+                            open,
+                            Allowance.inbound(port));
+            case TUNNEL_OUT ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_TUNNEL,
+                            own + "leave from UDP " + port,
+                            open,
+                            Allowance.outboundFrom(port));
+            case AGENT ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_GOSSIP,
+                            own + "other nodes' agents send through the tunnel",
+                            "allow traffic from " + rules.nodes(),
+                            Allowance.agents(rules.nodes()));
+            case FORWARD4 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv4 packets");
+            case FORWARD6 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv6 packets");
+            case ESTABLISHED4 ->
+                    forwarding(
+                            ProblemCode.FIREWALL_DROPS_ESTABLISHED, "established IPv4 connections");
+            case ESTABLISHED6 ->
+                    forwarding(
+                            ProblemCode.FIREWALL_DROPS_ESTABLISHED, "established IPv6 connections");
+            case VXLAN_IN -> vxlan("inbound", Allowance.inbound(VxlanDevice.PORT));
+            case VXLAN_OUT -> vxlan("outbound", Allowance.outboundTo(VxlanDevice.PORT));
+            case DNS ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_DNS,
+                            "firewall drops DNS queries from containers",
+                            "allow UDP and TCP port 53 to " + NodeNetwork.GATEWAY_IPV4,
+                            Allowance.dns(prefixes()));
+            case NEIGHBOUR_DISCOVERY ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_NDP,
+                            "firewall drops neighbour discovery, so IPv6 to and from its containers fails",
+                            "allow ICMPv6 from the interfaces " + NodeNetwork.CONTAINER_LINKS + "*",
+                            Allowance.neighbourDiscovery());
+        };
+    }
+
+    private Finding vxlan(String direction, Allowance wanted) {
+        return finding(
+                ProblemCode.VXLAN_BLOCKED,
+                "firewall drops " + direction + " VXLAN, so traffic uses WireGuard",
+                "allow UDP " + VxlanDevice.PORT,
+                wanted);
+    }
+
+    private Finding forwarding(ProblemCode code, String what) {
+        return finding(
+                code,
+                "firewall drops " + what + " between containers",
+                "allow forwarding from and to "
+                        + prefixes().stream()
+                                .map(IpPrefix::toString)
+                                .collect(Collectors.joining(", ")),
+                Allowance.forwarding(prefixes()));
+    }
+
+    private List<IpPrefix> prefixes() {
+        return Stream.concat(rules.overlay().stream(), Stream.of(rules.nodes())).toList();
+    }
+
+    private Finding finding(ProblemCode code, String cause, String remedy, Allowance wanted) {
+        String chains =
+                firewalls.suspects(wanted).stream()
+                        .map(FirewallCommands::name)
+                        .collect(Collectors.joining(", "));
+        Finding finding =
+                code.of(
+                        "this host's "
+                                + cause
+                                + (chains.isEmpty() ? "" : " (nftables: " + chains + ")"),
+                        remedy);
+        String command = firewalls.command(wanted);
+        return command.isEmpty() ? finding : finding.withCommand(command);
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.control.Finding;
+import warren.linux.netfilter.Nftables;
+import warren.net.IpAddress;
+
+/// Samples the table's counters to find out what this host drops now. Thread-safe.
+final class DropMonitor {
+    private static final Logger LOG = System.getLogger(DropMonitor.class.getName());
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Map<CounterPair, RecentLoss> losses = new EnumMap<>(CounterPair.class);
+    private @Nullable NftRuleset rules;
+    private int generation;
+    private long sampledNanos;
+
+    /// @param loadedAt the generation of nftables that holds these rules
+    synchronized void watch(NftRuleset loaded, int loadedAt) {
+        if (loadedAt != generation) {
+            losses.clear();
+        }
+        rules = loaded;
+        generation = loadedAt;
+    }
+
+    /// Dates the losses that happen while nobody asks.
+    synchronized void sampleIfDue(long nowNanos) {
+        if (!losses.isEmpty() && nowNanos - sampledNanos < INTERVAL_NANOS) {
+            return;
+        }
+        try (Nftables nftables = Nftables.open()) {
+            sample(nftables, nowNanos);
+        } catch (IOException e) {
+            logUnreadable(e);
+        }
+    }
+
+    synchronized List<Finding> findings(long nowNanos) {
+        NftRuleset loaded = rules;
+        if (loaded == null) {
+            return List.of();
+        }
+        List<Finding> found = new ArrayList<>();
+        try (Nftables nftables = Nftables.open()) {
+            List<IpAddress> conflicts =
+                    nftables.keys(NftRuleset.TABLE, SpoofingRules.CONFLICTS).stream()
+                            .map(IpAddress::of)
+                            .toList();
+            if (!conflicts.isEmpty()) {
+                found.add(DropFindings.conflict(loaded, conflicts));
+            }
+            sample(nftables, nowNanos);
+            if (losses.values().stream().anyMatch(RecentLoss::isLossy)) {
+                var drops =
+                        new DropFindings(
+                                loaded, new FirewallCommands(nftables.chains(), Iptables.legacy()));
+                found.addAll(drops.of(losses));
+            }
+        } catch (IOException e) {
+            logUnreadable(e);
+        }
+        return List.copyOf(found);
+    }
+
+    private void sample(Nftables nftables, long nowNanos) throws IOException {
+        sampledNanos = nowNanos;
+        for (CounterPair pair : CounterPair.values()) {
+            var sample =
+                    new RecentLoss.Sample(
+                            pair.passed(nftables), pair.offered(nftables), pair.passed(nftables));
+            losses.computeIfAbsent(pair, _ -> new RecentLoss()).add(sample, nowNanos);
+        }
+        if (nftables.generation() != generation) {
+            losses.clear(); // the counts are those of a firewall that has changed since
+        }
+    }
+
+    /// A missing table and missing kernel features are reported elsewhere.
+    private static void logUnreadable(IOException e) {
+        LOG.log(Level.DEBUG, "cannot read the drop counters reason={0}", e.getMessage());
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.linux.netfilter.NftChain;
+
+/// Writes the shell command that makes this host's firewalls accept some traffic. The counters do
+/// not show which firewall drops it, so the command covers each that could.
+///
+/// @param chains all chains in nftables
+/// @param legacy the tables of legacy iptables
+record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
+    private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][\\w./-]*");
+
+    /// Other programs' base chains that see the traffic.
+    List<NftChain> suspects(Allowance wanted) {
+        List<NftChain> all =
+                chains.stream()
+                        .filter(chain -> wanted.hook().equals(chain.filterHook()))
+                        .filter(chain -> !chain.table().equals(NftRuleset.TABLE))
+                        .filter(chain -> matches(wanted, chain.family()).findAny().isPresent())
+                        .toList();
+        // Warren's rules come first in FORWARD, and iptables' other tables rarely filter.
+        List<NftChain> likely =
+                all.stream()
+                        .filter(
+                                chain ->
+                                        !isIptables(chain)
+                                                || (chain.table().equals("filter")
+                                                        && !chain.name().equals("FORWARD")))
+                        .toList();
+        return likely.isEmpty() ? all : likely;
+    }
+
+    /// Empty if no command is known.
+    String command(Allowance wanted) {
+        Stream<String> inLegacy =
+                legacy.stream()
+                        .filter(_ -> !wanted.hook().equals("forward"))
+                        .map(Iptables::program)
+                        .flatMap(
+                                program ->
+                                        matches(wanted, program.startsWith("ip6") ? "ip6" : "ip")
+                                                .map(match -> insert(program, wanted, match)));
+        return Stream.concat(
+                        suspects(wanted).stream().flatMap(chain -> commands(wanted, chain)),
+                        inLegacy)
+                .distinct()
+                .collect(Collectors.joining(" && "));
+    }
+
+    private Stream<String> commands(Allowance wanted, NftChain chain) {
+        if (chain.table().equals("firewalld")) {
+            return Stream.ofNullable(wanted.firewalld())
+                    .map(
+                            options ->
+                                    "firewall-cmd --permanent "
+                                            + options
+                                            + " && firewall-cmd --reload");
+        }
+        if (!IDENTIFIER.matcher(chain.table()).matches()
+                || !IDENTIFIER.matcher(chain.name()).matches()) {
+            return Stream.empty();
+        }
+        if (isIptables(chain)) {
+            return matches(wanted, chain.family()).map(match -> iptables(wanted, chain, match));
+        }
+        return Stream.of(
+                matches(wanted, chain.family())
+                        .map(match -> "insert rule " + name(chain) + " " + match.nft() + " accept")
+                        .collect(Collectors.joining("; ", "nft '", "'")));
+    }
+
+    private String iptables(Allowance wanted, NftChain chain, Allowance.Match match) {
+        String program = chain.family() + (legacy.isEmpty() ? "tables" : "tables-nft");
+        if (!chain.table().equals("filter")) {
+            return insert(program + " -t " + chain.table(), wanted, match);
+        }
+        // `ufw disable` deletes this chain but leaves others behind.
+        boolean ufw = chains.stream().anyMatch(it -> it.name().equals("ufw-user-input"));
+        return ufw && match.ufw() != null ? "ufw " + match.ufw() : insert(program, wanted, match);
+    }
+
+    private static String insert(String program, Allowance wanted, Allowance.Match match) {
+        return "%s -I %s %s -j ACCEPT"
+                .formatted(program, wanted.hook().toUpperCase(Locale.ROOT), match.iptables());
+    }
+
+    private static Stream<Allowance.Match> matches(Allowance wanted, String family) {
+        return wanted.matches().stream().filter(match -> match.appliesTo(family));
+    }
+
+    private static boolean isIptables(NftChain chain) {
+        return !chain.family().equals("inet")
+                && Set.of("filter", "mangle", "raw", "security").contains(chain.table())
+                && Set.of("INPUT", "OUTPUT", "FORWARD").contains(chain.name());
+    }
+
+    static String name(NftChain chain) {
+        return chain.family() + " " + chain.table() + " " + chain.name();
+    }
+}

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.Finding;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.WarrenNode;
+
+/// Behind real firewalls, Warren works or prints a command that makes it work.
+@Tag("root")
+@Tag("long")
+final class FirewallProductsTest {
+    private static final String CA = "10.100.0.2";
+    private static final String CB = "10.100.0.3";
+
+    /// Runs Debian's programs in a disposable overlay of their root, with Warren's profiles.
+    private static final String INSTALL =
+            """
+            mkdir -p /run/fw/upper /run/fw/work /run/fw/root /run/fw/bin
+            cd /run/fw
+            mount -t overlay -o "lowerdir=$0,upperdir=upper,workdir=work" overlay root
+            cp -RT "$1" root
+            for program in ufw firewalld firewall-cmd dbus-daemon; do
+                printf '#!/bin/sh\\nexec chroot /run/fw/root %s "$@"\\n' $program >bin/$program
+                chmod +x bin/$program
+            done
+            cd root
+            mkdir -p proc dev run/dbus tmp var/log
+            mount -t proc proc proc
+            for device in null urandom; do
+                [ -e dev/$device ] || touch dev/$device
+                mount --bind /dev/$device dev/$device
+            done
+            for directory in bin sbin lib lib64; do [ -e $directory ] || ln -s usr/$directory .; done
+            [ -e var/run ] || ln -s ../run var/run
+            printf 'root:x:0:0::/:\\nmessagebus:x:100:100::/:\\n' >etc/passwd
+            printf 'root:x:0:\\nmessagebus:x:100:\\n' >etc/group
+            for program in iptables ip6tables iptables-restore ip6tables-restore; do
+                ln -sf xtables-nft-multi usr/sbin/$program
+            done
+            cp usr/share/ufw/iptables/*.rules usr/share/ufw/ufw.conf etc/ufw
+            """;
+
+    @AutoClose private final Lan lan = new Lan();
+    private final WarrenNode a = Dist.node(lan, "a", 1);
+    private final WarrenNode b = Dist.node(lan, "b", 2);
+
+    private void install() {
+        String root =
+                Fixtures.path(
+                        "debian-root",
+                        "trixie",
+                        "ufw",
+                        "firewalld",
+                        "dash",
+                        "coreutils",
+                        "grep",
+                        "sed");
+        String profiles = Path.of("../packaging/systemd/root").toAbsolutePath().toString();
+        a.machine().run("sh", "-ec", INSTALL, root, profiles).orFail();
+        a.machine().prependToPath("/run/fw/bin");
+    }
+
+    private void startCluster() {
+        a.init();
+        b.join(a);
+        a.container("ca", CA);
+        b.container("cb", CB);
+    }
+
+    private Optional<Finding> finding(String code) {
+        return a.ask(agent -> agent.status().findings()).stream()
+                .filter(it -> it.code().equals(code))
+                .findFirst();
+    }
+
+    /// Without the redirect in the container, queries cross the host firewall.
+    private boolean resolves() {
+        a.inContainer("ca", "nft", "flush", "ruleset").orFail();
+        return a.inContainer("ca", "timeout", "1", "bash", "-c", "</dev/tcp/169.254.1.1/53").exit()
+                == 0;
+    }
+
+    private void applyRemedy(String code, String program) {
+        List<Finding> seen = new ArrayList<>();
+        a.await(
+                code,
+                _ -> {
+                    b.reaches("cb", CA);
+                    resolves();
+                    finding(code).filter(it -> it.command() != null).ifPresent(seen::add);
+                    return !seen.isEmpty();
+                });
+        String command = Objects.requireNonNull(seen.getFirst().command());
+        assertTrue(command.startsWith(program + " "), command);
+        a.machine().sh(command);
+        assertWorks();
+    }
+
+    private void assertWorks() {
+        b.awaitPing("cb", CA);
+        a.awaitPing("ca", CB);
+        a.await("the resolver accepts connections", _ -> resolves());
+        a.awaitHealthy();
+    }
+
+    @Test
+    void ufw() {
+        install();
+        a.machine().sh("ufw allow Warren; ufw --force enable");
+        startCluster();
+        assertWorks();
+        b.warren("why", CA).orFail();
+        a.machine().sh("ufw delete allow Warren");
+        // Otherwise conntrack keeps admitting the flow that the profile allowed.
+        a.machine()
+                .sh(
+                        "for v in ip ip6; do ${v}tables -t raw -A PREROUTING"
+                                + " -p udp --dport 51820 -j CT --notrack; done");
+        applyRemedy("firewall-drops-tunnel", "ufw");
+    }
+
+    @Test
+    void firewalld() {
+        install();
+        a.machine().sh("dbus-daemon --system --fork; firewalld");
+        a.await("firewalld runs", _ -> a.machine().succeeds("firewall-cmd", "--state"));
+        a.machine().sh("firewall-cmd --permanent --add-service=warren; firewall-cmd --reload");
+        startCluster();
+        a.awaitHealthy();
+        b.warren("why", "a").orFail();
+        applyRemedy("firewall-drops-forwarding", "firewall-cmd");
+    }
+
+    private void drop(String hook, String match) {
+        a.machine()
+                .sh(
+                        "nft 'table inet own; delete table inet own; table inet own { chain own { type filter hook %s priority 0; %s drop; }; }'"
+                                .formatted(hook, match));
+    }
+
+    @Test
+    void handWrittenRules() {
+        startCluster();
+        assertWorks();
+        drop("forward", "ct state established");
+        applyRemedy("firewall-drops-established", "nft");
+        drop("input", "tcp dport 53");
+        applyRemedy("firewall-drops-dns", "nft");
+        drop("input", "udp dport 821");
+        applyRemedy("firewall-drops-gossip", "nft");
+        a.machine()
+                .sh(
+                        "nft delete table inet own; for v in ip ip6; do"
+                                + " ${v}tables-legacy -A INPUT -p udp --dport 51820 -j DROP; done");
+        applyRemedy("firewall-drops-tunnel", "iptables-legacy");
+    }
+
+    @Test
+    void blockedVxlan() {
+        for (WarrenNode node : List.of(a, b)) {
+            node.machine()
+                    .write(
+                            "/etc/warren/agent.conf",
+                            WarrenNode.CONFIGURATION + "trust = 10.9.0.0/24\n");
+        }
+        a.machine().sh("iptables -A INPUT -p udp --dport 4789 -j DROP");
+        startCluster();
+        applyRemedy("vxlan-blocked", "iptables");
+    }
+
+    @Test
+    void anUnderlayHostInTheOverlayRangeIsNamed() {
+        a.init();
+        b.machine().sh("ip address add 10.100.77.5/32 dev eth0");
+        String code = "overlay-address-on-underlay";
+        a.await(
+                code,
+                _ ->
+                        !b.machine().succeeds("ping", "-c1", "-W1", "-I", "10.100.77.5", "10.9.0.1")
+                                && finding(code).isPresent());
+        assertTrue(finding(code).orElseThrow().cause().contains("from 10.100.77.5 "));
+    }
+}
