@@ -315,7 +315,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// @throws RefusedException if this machine is no node, or its node cannot run
     JoinedNode running() throws RefusedException {
         JoinedNode node = joined;
-        Finding reason = obstacle;
+        Finding reason = obstacle != null ? obstacle : stateProblem;
         if (node == null && reason != null) {
             throw new RefusedException(new Problem(reason.line(), null));
         }

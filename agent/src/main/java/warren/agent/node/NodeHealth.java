@@ -91,7 +91,7 @@ final class NodeHealth {
                 ? null
                 : ProblemCode.NO_ENDPOINT.of(
                         "this host has no address that other nodes can reach",
-                        "add one, or set one with `warren endpoint --set HOST`");
+                        "bring its network link up, add an address, or set one with `warren endpoint --set HOST`");
     }
 
     private List<Finding> routes() {

@@ -44,7 +44,7 @@ public final class Mistaken {
                         + name
                         + ": "
                         + String.join(", ", ids.stream().map(NodeId::toString).toList()),
-                "refer to them by ID");
+                "refer to them by ID, or have one leave and join with another --name");
     }
 
     /// Identities that two machines use at once.

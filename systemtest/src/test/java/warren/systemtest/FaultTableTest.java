@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import warren.control.ControlClient;
+import warren.control.Finding;
+import warren.control.PeerCount;
+import warren.control.RefusedException;
+import warren.control.Status;
+import warren.control.WhyRequest;
+import warren.lab.Await;
+import warren.lab.WarrenNode;
+
+/// For each of the [Faults], `status`, `doctor` and `why` report its code and no other, and the
+/// printed remedy clears it. `-Dwarren.faults=REGEX` selects rows by name.
+@Tag("root")
+final class FaultTableTest {
+    private static final Duration TIMEOUT =
+            Duration.ofSeconds(Long.getLong("warren.faults.seconds", 40));
+    private static final Set<String> QUICK =
+            Set.of(
+                    "conflicting-route",
+                    "full-disk",
+                    "damaged-state",
+                    "overlapping-route",
+                    "cni-configuration-deleted");
+
+    /// These name no cause, so they may precede the diagnosis.
+    private static final Set<String> UNDECIDED = Set.of("peer-unreachable", "tunnel-starting");
+
+    /// Shared by the rows until one fails.
+    private static @Nullable FaultLab lab;
+
+    private final Map<String, String> lastAnswers = new TreeMap<>();
+    private final Map<String, String> seenCodes = new TreeMap<>();
+
+    @TestFactory
+    Stream<DynamicTest> quickFaults() {
+        return rows(true);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> slowFaults() {
+        return rows(false);
+    }
+
+    @AfterAll
+    static void closeLab() {
+        if (lab != null) {
+            lab.close();
+            lab = null;
+        }
+    }
+
+    private Stream<DynamicTest> rows(boolean quick) {
+        return Faults.all()
+                .filter(fault -> QUICK.contains(fault.name()) == quick)
+                .filter(fault -> fault.name().matches(System.getProperty("warren.faults", ".*")))
+                .map(fault -> DynamicTest.dynamicTest(fault.name(), () -> run(fault)));
+    }
+
+    private void run(Fault fault) {
+        try {
+            if (lab == null) {
+                lab = new FaultLab();
+                lab.start();
+                awaitHealthy();
+            }
+            check(fault);
+        } catch (RuntimeException | AssertionError e) {
+            closeLab();
+            throw e;
+        }
+    }
+
+    private void check(Fault fault) {
+        long start = System.nanoTime();
+        seenCodes.clear();
+        fault.inject().apply(lab);
+        awaitCodes(Set.of(fault.code()));
+        Map<String, String> falseCauses = new TreeMap<>(seenCodes);
+        falseCauses
+                .keySet()
+                .removeIf(code -> code.equals(fault.code()) || UNDECIDED.contains(code));
+        Status status = lab.a.ask(ControlClient::status);
+        System.out.printf(
+                "%s after %d s: %s%n",
+                fault, Duration.ofNanos(System.nanoTime() - start).toSeconds(), status.problems());
+        assertFalse(status.findings().isEmpty(), "the problem cleared by itself");
+        if (fault.code().equals("udp-blocked")) {
+            assertEquals(1, status.peers().connected(), status::jsonText);
+        }
+        applyRemedy(fault, status.findings());
+        awaitCodes(Set.of());
+        fault.cleanup().apply(lab);
+        awaitHealthy();
+        assertEquals(Map.of(), falseCauses, "reported before the real cause");
+    }
+
+    private static void applyRemedy(Fault fault, List<Finding> findings) {
+        Finding first = findings.getFirst();
+        assertTrue(first.line().contains(fault.words()), first::jsonText);
+        if (first.command() == null) {
+            assertNotNull(fault.remedy(), () -> "no command in " + first.jsonText());
+            fault.remedy().apply(lab);
+        } else {
+            findings.forEach(finding -> lab.machineOf(finding).sh(finding.command()));
+        }
+    }
+
+    private void awaitCodes(Set<String> codes) {
+        lastAnswers.clear();
+        Await.until(
+                "all three commands report " + codes,
+                TIMEOUT,
+                () -> agree(codes),
+                () -> String.join("\n", lastAnswers.values()));
+    }
+
+    private boolean agree(Set<String> codes) {
+        // Some drops are only noticed under traffic.
+        lab.a.inContainer("ca", "ping", "-c3", "-i0.1", "-W0.2", FaultLab.CB);
+        boolean withoutB =
+                lab.a.ask(ControlClient::status).peers() != null
+                        && lab.a.ask(ControlClient::peers).stream()
+                                .noneMatch(peer -> peer.name().equals("b"));
+        WhyRequest path = new WhyRequest(null, withoutB ? FaultLab.CA : FaultLab.CB);
+        return reports("status", codes, agent -> agent.status().findings())
+                && reports("doctor", codes, agent -> agent.doctor().findings())
+                && reports("why", codes, agent -> why(agent, path));
+    }
+
+    /// A node that cannot run refuses `why`, with the line of its finding.
+    private static List<Finding> why(ControlClient agent, WhyRequest path) throws IOException {
+        try {
+            return agent.why(path).findings();
+        } catch (RefusedException e) {
+            return List.of(
+                    agent.status().findings().stream()
+                            .filter(finding -> finding.line().equals(e.problem().error()))
+                            .findFirst()
+                            .orElseThrow(() -> e));
+        }
+    }
+
+    private boolean reports(
+            String command, Set<String> codes, WarrenNode.Question<List<Finding>> question) {
+        try {
+            List<Finding> findings = question.ask(lab.a.control());
+            lastAnswers.put(
+                    command, command + ": " + findings.stream().map(Finding::jsonText).toList());
+            findings.forEach(
+                    finding -> seenCodes.put(finding.code(), command + ": " + finding.line()));
+            return codes.equals(findings.stream().map(Finding::code).collect(Collectors.toSet()));
+        } catch (IOException e) {
+            lastAnswers.put(command, command + ": " + e);
+            return false;
+        }
+    }
+
+    private static void awaitHealthy() {
+        Await.until(
+                "the lab is healthy",
+                TIMEOUT,
+                () ->
+                        lab.a.reaches("ca", FaultLab.CB)
+                                && statuses()
+                                        .allMatch(
+                                                status ->
+                                                        status.findings().isEmpty()
+                                                                && new PeerCount(2, 2, 0)
+                                                                        .equals(status.peers())),
+                () ->
+                        statuses()
+                                .map(status -> status.peers() + " " + status.problems())
+                                .collect(Collectors.joining("\n")));
+    }
+
+    private static Stream<Status> statuses() {
+        return lab.nodes().stream().map(node -> node.ask(ControlClient::status));
+    }
+}

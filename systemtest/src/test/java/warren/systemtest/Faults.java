@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static warren.systemtest.Fault.fault;
+
+import java.util.List;
+import java.util.stream.Stream;
+import warren.control.ControlClient;
+import warren.systemtest.Fault.Action;
+
+/// The rows of [FaultTableTest].
+final class Faults {
+    private static final String DELETE_TABLE = "nft delete table inet own";
+    private static final String TRUST = "warren trust 10.9.0.0/24";
+    private static final String DISTRUST = "warren trust --remove 10.9.0.0/24";
+    private static final String LEAVE = "warren leave --force";
+    private static final Action STOP_A = lab -> lab.a.stopAgent("TERM");
+    private static final Action START_A = lab -> lab.a.startAgent();
+    private static final Action KILL_B = lab -> lab.b.stopAgent("KILL");
+    private static final Action START_B = lab -> lab.b.startAgent();
+    private static final Action OPEN_UPSTREAM =
+            lab -> lab.lan.bridge().sh("nft delete table bridge own");
+
+    private Faults() {}
+
+    static Stream<Fault> all() {
+        return Stream.of(host(), firewalls(), network(), membership(), engines())
+                .flatMap(List::stream);
+    }
+
+    private static List<Fault> host() {
+        return List.of(
+                fault(
+                        "conflicting-route",
+                        "route-conflict",
+                        onA("ip route add " + FaultLab.CB + " dev eth0")),
+                fault(
+                        "prohibiting-rule",
+                        "route-conflict",
+                        onA("ip rule add to " + FaultLab.CB + " prohibit")),
+                fault(
+                        "overlapping-route",
+                        "route-overlap",
+                        onA("ip route add 10.100.250.0/24 dev eth0")),
+                fault(
+                                "join-port-taken",
+                                "join-port-in-use",
+                                STOP_A.then(lab -> lab.takePort("tcp", 51821)).then(START_A))
+                        .remedy("until the port is free", FaultLab::freePort),
+                fault(
+                                "tunnel-port-taken",
+                                "tunnel-port-in-use",
+                                STOP_A.then(lab -> lab.a.stopTunnel())
+                                        .then(lab -> lab.takePort("udp", 51820))
+                                        .then(START_A))
+                        .remedy("UDP 51820; stop it", FaultLab::freePort),
+                fault(
+                                "vxlan-port-taken",
+                                "vxlan-failed",
+                                onB(TRUST).then(lab -> lab.takePort("udp", 4789)).then(onA(TRUST)))
+                        .remedy("4789; stop it", FaultLab::freePort)
+                        .cleanup(onA(DISTRUST).then(onB(DISTRUST))),
+                fault(
+                                "broken-nft",
+                                "ruleset-failed",
+                                STOP_A.then(
+                                                onA(
+                                                        "nft flush ruleset; mount --bind /bin/false $(command -v nft)"))
+                                        .then(START_A))
+                        .remedy("nft", onA("umount -l $(command -v nft)")),
+                fault(
+                                "full-disk",
+                                "state-unwritable",
+                                onA(
+                                        "mount -o remount,size=4m /var/lib; ! head -c 5M /dev/zero >/var/lib/filler"))
+                        .remedy("free space", onA("rm /var/lib/filler"))
+                        .cleanup(onA("mount -o remount,size=1g /var/lib")),
+                fault(
+                                "read-only-disk",
+                                "state-unwritable",
+                                onA("mount --bind -o ro /var/lib/warren /var/lib/warren"))
+                        .remedy("make it writable", onA("umount -l /var/lib/warren")),
+                fault(
+                                "damaged-state",
+                                "state-damaged",
+                                STOP_A.then(
+                                                onA(
+                                                        "cd /var/lib/warren; cp -p identity /run; echo x >identity"))
+                                        .then(START_A))
+                        .remedy("restore it", onA("cp -p /run/identity /var/lib/warren")),
+                fault(
+                                "missing-state",
+                                "state-missing",
+                                STOP_A.then(onA("mv /var/lib/warren/records /var/lib"))
+                                        .then(START_A))
+                        .remedy("restore it", onA("mv /var/lib/records /var/lib/warren")));
+    }
+
+    private static List<Fault> firewalls() {
+        return List.of(
+                local("udp-in", "tunnel", "input", "udp dport 51820 drop"),
+                local("udp-out", "tunnel", "output", "udp sport 51820 drop"),
+                local("tunnel-interface", "gossip", "input", "iifname wg0 drop"),
+                local("forwarding", "forwarding", "forward", "policy drop"),
+                local("established", "established", "forward", "ct state established drop"),
+                fault(
+                                "local-dns",
+                                "firewall-drops-dns",
+                                onA(
+                                        table(
+                                                "inet",
+                                                "input",
+                                                "meta l4proto { tcp, udp } th dport 53 drop")))
+                        .cleanup(onA(DELETE_TABLE)),
+                peer(
+                        "udp-from-a",
+                        "tunnel",
+                        "input",
+                        "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop"),
+                peer("forwarding", "forwarding", "forward", "policy drop"),
+                fault(
+                                "peer-tunnel-interface",
+                                "firewall-drops-gossip",
+                                onB(table("inet", "input", "iifname wg0 drop")))
+                        .remedy("`warren doctor` there", Faults::followDoctorOnB)
+                        .cleanup(onB(DELETE_TABLE)),
+                fault(
+                                "peer-udp-in",
+                                "udp-blocked",
+                                onB(table("inet", "input", "udp dport 51820 drop")))
+                        .remedy("UDP 51820", onB(DELETE_TABLE)),
+                fault(
+                                "peer-vxlan",
+                                "vxlan-blocked",
+                                onB(table("inet", "input", "udp dport 4789 drop"))
+                                        .then(onB(TRUST))
+                                        .then(onA(TRUST)))
+                        .remedy(
+                                "open the port there",
+                                onB("nft insert rule inet own own udp dport 4789 accept"))
+                        .cleanup(onA(DISTRUST).then(onB(DISTRUST)).then(onB(DELETE_TABLE))));
+    }
+
+    private static List<Fault> network() {
+        return List.of(
+                fault(
+                                "upstream-one-way",
+                                "udp-blocked",
+                                upstream("oifname port2 meta l4proto udp drop"))
+                        .remedy("UDP 51820", OPEN_UPSTREAM),
+                fault(
+                                "upstream-both-ways",
+                                "udp-blocked",
+                                upstream(
+                                        "oifname port2 meta l4proto udp drop; iifname port2 meta l4proto udp drop"))
+                        .remedy("UDP 51820", OPEN_UPSTREAM),
+                fault("peer-agent-killed", "peer-agent-down", KILL_B).remedy("start", START_B),
+                fault(
+                                "peer-agent-and-tunnel-down",
+                                "peer-agent-down",
+                                KILL_B.then(lab -> lab.b.stopTunnel()))
+                        .remedy("start", START_B),
+                fault(
+                                "peer-host-off",
+                                "peer-unreachable",
+                                KILL_B.then(lab -> lab.lan.cable(2, false)))
+                        .remedy("unknown", START_B.then(lab -> lab.lan.cable(2, true))),
+                fault(
+                                "lan-routes-deleted",
+                                "no-underlay-route",
+                                onA("ip route del 10.9.0.0/24; ip route del fd09::/64"))
+                        .remedy(
+                                "`ip route`",
+                                onA(
+                                        "ip route add 10.9.0.0/24 dev eth0; ip route add fd09::/64 dev eth0")),
+                fault(
+                                "link-down",
+                                "no-endpoint",
+                                onA(
+                                        "echo 1 >/proc/sys/net/ipv6/conf/eth0/keep_addr_on_down; ip link set eth0 down"))
+                        .remedy("link up", onA("ip link set eth0 up")));
+    }
+
+    private static List<Fault> membership() {
+        return List.of(
+                fault(
+                                "trust-mismatch",
+                                "trust-mismatch",
+                                onA(TRUST).then(onB("warren trust 10.9.0.0/25")))
+                        .remedy(
+                                "trust the same subnet",
+                                onB("warren trust --remove 10.9.0.0/25; " + TRUST))
+                        .cleanup(onA(DISTRUST).then(onB(DISTRUST))),
+                fault(
+                                "duplicate-name",
+                                "duplicate-name",
+                                onC(LEAVE).then(lab -> lab.rejoin(lab.c, "b")))
+                        .remedy(
+                                "with another --name",
+                                onC(LEAVE).then(lab -> lab.rejoin(lab.c, "c"))),
+                fault(
+                                "unheard-leave",
+                                "peer-agent-down",
+                                upstream("iifname port2 drop").then(onB(LEAVE)).then(OPEN_UPSTREAM))
+                        .remedy("warren forget b", onA("warren forget b"))
+                        .cleanup(lab -> lab.rejoin(lab.b, "b")),
+                // An evicted node calls members at random, so a must be the only one.
+                fault(
+                                "evicted-peer-runs",
+                                "evicted-node-running",
+                                onC(LEAVE).then(onA("warren evict b --yes")))
+                        .remedy(LEAVE, onB(LEAVE))
+                        .cleanup(
+                                lab -> {
+                                    lab.rejoin(lab.b, "b");
+                                    lab.rejoin(lab.c, "c");
+                                }),
+                fault("evicted", "evicted", onB("warren evict a --yes"))
+                        .remedy(
+                                "`warren leave --force` and `warren join -`",
+                                onA(LEAVE).then(lab -> lab.rejoin(lab.a, "a"))));
+    }
+
+    private static List<Fault> engines() {
+        Action startDocker = lab -> lab.docker().start();
+        Action stopDocker = lab -> lab.docker().stop();
+        return List.of(
+                fault(
+                                "cni-configuration-deleted",
+                                "cni-files-missing",
+                                onA("warren cni enable; rm /etc/cni/net.d/10-warren.conflist"))
+                        .cleanup(onA("warren cni disable")),
+                fault(
+                                "docker-stopped",
+                                "docker-down",
+                                startDocker.then(onA("warren docker enable")).then(stopDocker))
+                        .remedy("start Docker", startDocker)
+                        .cleanup(onA("warren docker disable").then(stopDocker)),
+                fault(
+                                "docker-network-name-taken",
+                                "network-conflict",
+                                startDocker
+                                        .then(
+                                                onA(
+                                                        "warren docker enable; docker network create back"))
+                                        .then(onB("warren network create back")))
+                        .cleanup(onA("warren docker disable").then(stopDocker)));
+    }
+
+    private static void followDoctorOnB(FaultLab lab) {
+        lab.b
+                .ask(ControlClient::doctor)
+                .findings()
+                .forEach(finding -> lab.b.machine().sh(finding.command()));
+    }
+
+    private static Fault local(String name, String dropped, String hook, String rules) {
+        return fault("local-" + name, "firewall-drops-" + dropped, onA(table("inet", hook, rules)))
+                .cleanup(onA(DELETE_TABLE));
+    }
+
+    private static Fault peer(String name, String dropped, String hook, String rules) {
+        return fault("peer-" + name, "firewall-drops-" + dropped, onB(table("inet", hook, rules)))
+                .cleanup(onB(DELETE_TABLE));
+    }
+
+    private static Action upstream(String rules) {
+        return lab -> lab.lan.bridge().sh(table("bridge", "forward", rules));
+    }
+
+    private static String table(String family, String hook, String rules) {
+        return "nft 'table %s own { chain own { type filter hook %s priority 0; %s; }; }'"
+                .formatted(family, hook, rules);
+    }
+
+    private static Action onA(String script) {
+        return lab -> lab.a.machine().sh(script);
+    }
+
+    private static Action onB(String script) {
+        return lab -> lab.b.machine().sh(script);
+    }
+
+    private static Action onC(String script) {
+        return lab -> lab.c.machine().sh(script);
+    }
+}
