@@ -157,7 +157,7 @@ final class CommandsTest {
         String request = agent.requests().getFirst();
         assertTrue(
                 request.endsWith(
-                        "{\"name\":\"alpha\",\"network\":\"10.100.0.0/16\",\"endpoints\":[\"192.0.2.1\"]}"),
+                        "{\"name\":\"alpha\",\"network\":\"10.100.0.0/16\",\"endpoints\":[\"192.0.2.1\"],\"allowOverlap\":false}"),
                 request);
         assertEquals(
                 """

@@ -66,7 +66,7 @@ final class Format1UpgradeTest {
         b.upgrade(Fixtures.path("old-release", "3e15212"));
         String token = a.warren("token").orFail().out();
         assertEquals(1, b.warrenReading(token, "join", "-").exit());
-        assertTrue(a.log().contains("needs Warren 0.1.0"), a::log);
+        a.await("it has logged the reason", _ -> a.log().contains("needs Warren 0.1.0"));
         b.upgrade(Dist.launcher());
         b.warrenReading(token, "join", "-").orFail();
     }

@@ -186,6 +186,26 @@ final class WhyTest {
     }
 
     @Test
+    @Order(7)
+    void thisHostForwardsNothingFromTheSourceContainer() {
+        a.machine().sh(TABLE.formatted("forward", "policy drop"));
+        expect(a, "ca", "cb", "a does not reach 10.100.0.3 on b: on a, this host's firewall drops");
+    }
+
+    @Test
+    @Order(7)
+    void anotherVpnSwallowsTheTunnelsPackets() {
+        a.machine()
+                .sh(
+                        "ip tuntap add vpn0 mode tun; ip link set vpn0 up; ip route add 10.9.0.2/31 dev vpn0; ip route add fd09::2/127 dev vpn0");
+        try {
+            expect(a, null, "b", "sends to 10.9.0.2 through the VPN interface vpn0");
+        } finally {
+            a.machine().sh("ip link del vpn0");
+        }
+    }
+
+    @Test
     @Order(8)
     void theContainersOwnFirewallDropsPackets() {
         b.machine().sh("ip netns exec cb " + TABLE.formatted("input", "policy drop"));

@@ -60,9 +60,13 @@ public record Assessment(
                                         cause.node() == null
                                                 && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(
                                                         cause));
+        String healthy =
+                check.findings().isEmpty()
+                        ? check.healthy()
+                        : "no member is affected, but " + check.findings().getFirst().line();
         return new CheckResult(
                 check.about(),
-                check.healthy(),
+                healthy,
                 check.findings().stream()
                         .filter(each -> matters || !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(each))
                         .toList());
@@ -86,7 +90,9 @@ public record Assessment(
         List<Finding> all = new ArrayList<>(found);
         int untested = silent.size() - tested.size();
         if (untested > 0
-                && (!found.isEmpty() || tested.stream().anyMatch(PeerEvidence::isConnected))) {
+                && (!found.isEmpty()
+                        || tested.isEmpty()
+                        || tested.stream().anyMatch(PeerEvidence::isConnected))) {
             all.add(
                     ProblemCode.PEER_UNREACHABLE.of(
                             "and " + untested + " more peers do not answer",

@@ -31,8 +31,7 @@ public final class DoctorReport {
     public void add(ProblemCode code, Step step) {
         steps.add(step);
         if (step.isBad() && !has(code)) {
-            Finding finding = Steps.finding(code, step);
-            findings.add(step.node().equals(node) ? finding : finding.on(step.node()));
+            findings.add(Steps.finding(code, step));
         }
     }
 

@@ -22,8 +22,8 @@ import warren.cluster.node.NodeId;
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
 /// this. Thread-safe.
 public final class Health {
-    /// How many silent peers are tested and named. If a whole site is cut off, the first few tell
-    /// why.
+    /// How many silent peers are tested and named: the latest, so that long-dead members hide no
+    /// new fault.
     private static final int TESTED = 4;
 
     /// A test takes over a second, so its result is reused for a tenth of the time that the peer
@@ -65,7 +65,7 @@ public final class Health {
 
     private Assessment assess(Predicate<PeerEvidence> reusable) {
         Connections connections = connections();
-        List<Suspect> named = connections.silent().stream().limit(TESTED).toList();
+        List<Suspect> named = connections.silent().reversed().stream().limit(TESTED).toList();
         results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
         List<PeerEvidence> tested = new ArrayList<>();
         List<Suspect> untested = new ArrayList<>();

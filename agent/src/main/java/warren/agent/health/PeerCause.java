@@ -139,7 +139,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
         if (peer.has(Fact.JOIN_PORT_REFUSED)) {
             return ProblemCode.PEER_AGENT_DOWN.of(
                     silence() + ": its host is up but refuses connections to Warren",
-                    "start its agent with `systemctl start warren`; if it has left the cluster, run `warren forget "
+                    "start its agent with `systemctl start warren`; if that runs, a firewall rejects Warren, so run `warren doctor` there; if it has left the cluster, run `warren forget "
                             + peer.handle()
                             + "`");
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Plug;
 import warren.agent.dns.DnsHandler;
@@ -74,6 +75,9 @@ public interface Host extends InstantSource {
 
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
     boolean isAnswering(IpAddress address, Duration patience);
+
+    /// Runs a test on a thread inside a container's network namespace; false if that is gone.
+    boolean testInside(Path netns, BooleanSupplier test);
 
     /// Sends a datagram that begins a new exchange, so that firewalls on the way judge it anew.
     void sendStray(IpAddress address);

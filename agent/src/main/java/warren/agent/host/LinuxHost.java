@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ import warren.agent.process.RelaySupervisor;
 import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
+import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
 import warren.net.IpAddress;
@@ -159,6 +161,16 @@ public final class LinuxHost implements Host {
             return address.toInetAddress().isReachable((int) patience.toMillis());
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "not pinged to={0} reason={1}", address, e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public boolean testInside(Path netns, BooleanSupplier test) {
+        try (NetworkNamespace namespace = NetworkNamespace.open(netns)) {
+            return namespace.run(test::getAsBoolean);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "cannot enter {0} reason={1}", netns, e.getMessage());
             return false;
         }
     }

@@ -9,6 +9,7 @@ import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.text.UserText;
 
 /// The addresses that `join` tries, and the advice when none answers.
 final class JoinSeeds {
@@ -21,7 +22,8 @@ final class JoinSeeds {
         }
         try {
             return Stream.concat(
-                            Stream.of(HostPort.parse(via.strip(), listed.getFirst().port())),
+                            Stream.of(
+                                    HostPort.parse(UserText.value(via), listed.getFirst().port())),
                             listed.stream())
                     .distinct()
                     .limit(JoinToken.MAX_SEEDS)

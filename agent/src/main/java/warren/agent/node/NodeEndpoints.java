@@ -13,6 +13,7 @@ import warren.cluster.node.RecordBudget;
 import warren.control.Endpoints;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.text.UserText;
 import warren.net.IpPrefix;
 
 /// Validates, shows and changes the endpoints that an operator configures. Thread-safe.
@@ -65,7 +66,7 @@ final class NodeEndpoints {
         List<HostPort> endpoints = new ArrayList<>();
         for (String text : texts) {
             try {
-                HostPort endpoint = HostPort.parse(text, defaultPort);
+                HostPort endpoint = HostPort.parse(UserText.value(text), defaultPort);
                 refuseUnreachable(endpoint);
                 endpoints.add(endpoint);
             } catch (IllegalArgumentException e) {

@@ -57,16 +57,21 @@ record Preflight(Host host, AgentConfig config, Footprint footprint) {
                                     : null));
         }
         report.note(
-                Step.unknown(report.node(), "firewall", "not tested: that needs a second node"));
+                Step.unknown(
+                        report.node(),
+                        "firewall",
+                        "not tested until the node runs; with ufw, run `ufw allow Warren`"));
         return report.finish("this host is ready for `warren init` or `warren join`");
     }
 
     private CheckResult wireguard() {
         String kind = host.tunnel().kind();
+        // The agent's unit has a private /dev; only the tunnel's unit gets the device.
+        boolean sandboxed = System.getenv("WARREN_SYSTEMD") != null;
         return CheckResult.of(
                 "WireGuard",
                 kind,
-                kind.equals("kernel") || Files.isWritable(Path.of("/dev/net/tun"))
+                kind.equals("kernel") || sandboxed || Files.isWritable(Path.of("/dev/net/tun"))
                         ? null
                         : ProblemCode.TUN_UNAVAILABLE
                                 .of(

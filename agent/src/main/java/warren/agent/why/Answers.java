@@ -147,8 +147,8 @@ final class Answers {
         return Step.bad(
                 name(),
                 about,
-                ("this node cannot connect to %s at %s; open that port, which nodes"
+                ("%s cannot connect to %s at %s; open that port on %2$s, which nodes"
                                 + " need to join and rejoin")
-                        .formatted(node.record().name(), all));
+                        .formatted(name(), node.record().name(), all));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
 import warren.agent.health.Assessment;
 import warren.agent.health.CheckResult;
 import warren.agent.health.Health;
@@ -162,14 +163,15 @@ final class Examiner {
         // IPv6 has at least 1280 bytes, whatever the path takes.
         int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
         Later<Boolean> large = questioner.begin(() -> questioner.echoes(peer, size, ASK));
-        Later<Boolean> container = questioner.begin(() -> target == null || reaches(target));
+        Later<Boolean> container =
+                questioner.begin(() -> target == null || reaches(source, target));
         PeerEvidence evidence = tester.test(health.suspect(peer), target);
         Later.await(parts.host(), List.of(large, container), ASK);
         boolean reached = isTrue(container);
         if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
             // This node itself cannot reach an isolated network. Otherwise try again: an agent may
             // have just repaired a firewall, and the peer has now counted any drops.
-            reached = !network(target).isCommon() || reaches(target);
+            reached = (source == null && !network(target).isCommon()) || reaches(source, target);
             evidence = tester.test(evidence.suspect(), target);
         }
         Assessment assessment = health.assessWith(evidence);
@@ -194,6 +196,14 @@ final class Examiner {
         return other != null
                 && other.steps().stream().noneMatch(Step::isBad)
                 && other.steps().stream().anyMatch(it -> it.about().equals("container"));
+    }
+
+    /// Only packets from the source container itself pass this host's forwarding rules.
+    private boolean reaches(@Nullable IpAddress source, IpAddress target) {
+        Container from = source == null ? null : lookout.find(source);
+        return from == null
+                ? reaches(target)
+                : parts.host().testInside(from.netns(), () -> reaches(target));
     }
 
     private boolean reaches(IpAddress container) {

@@ -18,6 +18,7 @@ import warren.agent.health.Suspect;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
 import warren.agent.member.MembersView;
 import warren.agent.member.Rejoiner;
 import warren.agent.path.PublicAddresses;
@@ -33,6 +34,8 @@ import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.PathSide;
+import warren.linux.route.Link;
+import warren.linux.route.Route;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 
@@ -85,6 +88,7 @@ final class PeerTester {
         Later<PathSide> forwarded = new Later<>();
         BooleanSupplier probe = null;
         Finding route = null;
+        Finding detour = null;
         try (Kernel kernel = host.openKernel()) {
             addKnownFacts(suspect, facts);
             if (!facts.contains(Fact.AGENT_REPLY)) {
@@ -97,6 +101,7 @@ final class PeerTester {
                 running.add(forwarded);
                 probe = parts.prober().test(peer.id());
                 route = route(kernel, peer);
+                detour = detour(kernel, peer);
                 for (HostPort at : joinAddresses(peer, new HostNetwork(kernel.snapshot()))) {
                     running.add(questioner.begin(() -> facts.addAll(connect(at))));
                 }
@@ -107,6 +112,13 @@ final class PeerTester {
         Later.await(host, running, Examiner.ASK.plus(QUICK));
         if (probe != null) {
             facts.add(probe.getAsBoolean() ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
+        }
+        if (route == null
+                && forwarded.value() == null
+                && Collections.disjoint(
+                        facts,
+                        Set.of(Fact.PROBE_REPLY, Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED))) {
+            route = detour;
         }
         PathSide side = direct.value();
         if (side != null) {
@@ -202,6 +214,26 @@ final class PeerTester {
                 : ProblemCode.NO_UNDERLAY_ROUTE.of(
                         "this host has no route to " + peer.record().name() + " at " + endpoints,
                         "restore its network connection, or check `ip route`");
+    }
+
+    /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
+    private static @Nullable Finding detour(Kernel kernel, Member peer) throws IOException {
+        Snapshot snapshot = kernel.snapshot();
+        for (HostPort each : peer.record().content().endpoints()) {
+            Route route = each.isLiteral() ? kernel.routeTo(each.address()) : null;
+            Link link = route == null ? null : snapshot.link(route.link());
+            if (link != null
+                    && !Snapshot.isOurs(link)
+                    && Set.of("tun", "wireguard").contains(String.valueOf(link.kind()))) {
+                return ProblemCode.PEER_UNREACHABLE.of(
+                        "%s has not answered, and the cause is unknown: this host sends to %s through the VPN interface %s"
+                                .formatted(peer.record().name(), each.host(), link.name()),
+                        "check that VPN with `ping "
+                                + each.host()
+                                + "`, and that the peer's host is running");
+            }
+        }
+        return null;
     }
 
     /// Behind NAT, the peer's addresses may belong to a router or to another host here, whose reply

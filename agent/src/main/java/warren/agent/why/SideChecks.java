@@ -63,8 +63,10 @@ record SideChecks(
                     ? null
                     : ProblemCode.CONTAINER_FIREWALL.of(
                             title()
-                                    + " is attached, but does not answer its own node: the container's firewall drops packets",
-                            "check `nsenter --net=" + netns + " nft list ruleset`");
+                                    + " is attached, but does not answer its own node: the container's firewall drops packets, or its routes are wrong",
+                            "check `nsenter --net="
+                                    + netns
+                                    + " nft list ruleset`, and `ip route` there");
         }
     }
 

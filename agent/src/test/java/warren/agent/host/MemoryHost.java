@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.FakePlug;
@@ -214,6 +215,11 @@ public final class MemoryHost implements Host {
     @Override
     public boolean isAnswering(IpAddress to, Duration patience) {
         return network.answers(this, to);
+    }
+
+    @Override
+    public boolean testInside(Path netns, BooleanSupplier test) {
+        return test.getAsBoolean();
     }
 
     @Override
