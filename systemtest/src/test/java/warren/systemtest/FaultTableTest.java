@@ -138,6 +138,7 @@ final class FaultTableTest {
     private boolean agree(Set<String> codes) {
         // Some drops are only noticed under traffic.
         lab.a.inContainer("ca", "ping", "-c3", "-i0.1", "-W0.2", FaultLab.CB);
+
         boolean withoutB =
                 lab.a.ask(ControlClient::status).peers() != null
                         && lab.a.ask(ControlClient::peers).stream()

@@ -100,23 +100,24 @@ final class Faults {
         return List.of(
                 local("udp-in", "tunnel", "input", "udp dport 51820 drop"),
                 local("udp-out", "tunnel", "output", "udp sport 51820 drop"),
-                local("tunnel-interface", "gossip", "input", "iifname wg0 drop"),
+                local("tunnel-interface", "gossip", "input", "iifname wg0 meta l4proto udp drop"),
                 local("forwarding", "forwarding", "forward", "policy drop"),
                 local("established", "established", "forward", "ct state established drop"),
                 fault(
                                 "local-dns",
                                 "firewall-drops-dns",
-                                onA(
-                                        table(
+                                onA(table(
                                                 "inet",
                                                 "input",
-                                                "meta l4proto { tcp, udp } th dport 53 drop")))
+                                                "meta l4proto { tcp, udp } th dport 53 drop"))
+                                        .then(Faults::queryHostResolver))
                         .cleanup(onA(DELETE_TABLE)),
                 peer(
                         "udp-from-a",
                         "tunnel",
                         "input",
-                        "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop"),
+                        "udp sport 51822 drop; udp dport 51822 drop; " // or a relay takes over
+                                + "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop"),
                 peer("forwarding", "forwarding", "forward", "policy drop"),
                 fault(
                                 "peer-tunnel-interface",
@@ -245,6 +246,22 @@ final class Faults {
                                                         "warren docker enable; docker network create back"))
                                         .then(onB("warren network create back")))
                         .cleanup(onA("warren docker disable").then(stopDocker)));
+    }
+
+    /// Queries only reach the host from a container that has lost its DNS redirection.
+    private static void queryHostResolver(FaultLab lab) {
+        lab.a.await(
+                "a query is dropped",
+                agent -> {
+                    lab.a
+                            .inContainer(
+                                    "ca",
+                                    "bash",
+                                    "-c",
+                                    "nft flush ruleset; echo >/dev/udp/169.254.1.1/53")
+                            .orFail();
+                    return !agent.status().findings().isEmpty();
+                });
     }
 
     private static void followDoctorOnB(FaultLab lab) {

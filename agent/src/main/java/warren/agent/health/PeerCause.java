@@ -35,7 +35,12 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     /// Empty if the peer is healthy.
     Optional<Finding> find() {
         // If no member reaches the peer while this node reaches the others, the fault is not here.
-        boolean lostToAll = othersConnected && state() == MemberState.DEAD && peer.remote() == null;
+        boolean lostToAll =
+                othersConnected
+                        && state() == MemberState.DEAD
+                        && peer.remote() == null
+                        && !peer.has(Fact.STILL_SENDING)
+                        && !peer.has(Fact.JOIN_PORT_OPEN);
         return blocking(lostToAll ? List.of() : local)
                 .or(this::membership)
                 .or(this::route)

@@ -82,6 +82,7 @@ class AssessmentTest {
     PROBE_LOST | | FIREWALL_DROPS_TUNNEL | 1 | firewall-drops-tunnel
     PROBE_LOST | | healthy | 1 | udp-blocked
     PROBE_LOST STILL_SENDING | | | 1 | udp-blocked
+    PROBE_LOST STILL_SENDING | FIREWALL_DROPS_TUNNEL | | 1 | firewall-drops-tunnel
     PROBE_LOST JOIN_PORT_OPEN | | | 0 | udp-blocked
     PROBE_LOST JOIN_PORT_OPEN | RULESET_FAILED | | 0 | ruleset-failed
     PROBE_LOST JOIN_PORT_OPEN | EVICTED | | 0 | evicted
