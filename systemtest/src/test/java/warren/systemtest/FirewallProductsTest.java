@@ -121,13 +121,24 @@ final class FirewallProductsTest {
         startCluster();
         assertWorks();
         b.warren("why", CA).orFail();
-        a.machine().sh("ufw delete allow Warren");
+        a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
         // Otherwise conntrack keeps admitting the flow that the profile allowed.
         a.machine()
                 .sh(
                         "for v in ip ip6; do ${v}tables -t raw -A PREROUTING"
                                 + " -p udp --dport 51820 -j CT --notrack; done");
         applyRemedy("firewall-drops-tunnel", "ufw");
+    }
+
+    @Test
+    void ufwWithoutIpv6OrOutgoingTraffic() {
+        install();
+        a.machine().sh("sed -i s/^IPV6=yes/IPV6=no/ /run/fw/root/etc/default/ufw");
+        a.machine().sh("ufw default deny outgoing; ufw allow Warren; ufw allow out Warren");
+        a.machine().sh("ufw --force enable");
+        startCluster();
+        assertWorks();
+        b.warren("why", CA).orFail();
     }
 
     @Test

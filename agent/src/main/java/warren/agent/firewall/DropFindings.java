@@ -20,6 +20,10 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
     private static final Set<CounterPair> ESSENTIAL =
             Set.of(CounterPair.TUNNEL_IN, CounterPair.TUNNEL_OUT, CounterPair.AGENT);
 
+    private static final String ZONE_NOTE =
+            "; the command changes only firewalld's default zone, so add --zone=ZONE after"
+                    + " --permanent if the interface is in another";
+
     List<Finding> of(Map<CounterPair, RecentLoss> losses) {
         List<Finding> found = new ArrayList<>();
         losses.forEach(
@@ -124,7 +128,7 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                         "this host's "
                                 + cause
                                 + (chains.isEmpty() ? "" : " (nftables: " + chains + ")"),
-                        remedy);
+                        firewalls.usesDefaultZone(wanted) ? remedy + ZONE_NOTE : remedy);
         String command = firewalls.command(wanted);
         return command.isEmpty() ? finding : finding.withCommand(command);
     }

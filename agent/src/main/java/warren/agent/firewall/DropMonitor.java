@@ -59,6 +59,11 @@ final class DropMonitor {
             if (!conflicts.isEmpty()) {
                 found.add(DropFindings.conflict(loaded, conflicts));
             }
+        } catch (IOException e) {
+            logUnreadable(e);
+        }
+        // A kernel may have the counters without the set.
+        try (Nftables nftables = Nftables.open()) {
             sample(nftables, nowNanos);
             if (losses.values().stream().anyMatch(RecentLoss::isLossy)) {
                 var drops =

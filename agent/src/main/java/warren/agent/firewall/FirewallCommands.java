@@ -54,6 +54,14 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
                 .collect(Collectors.joining(" && "));
     }
 
+    /// Whether the command changes only firewalld's default zone.
+    boolean usesDefaultZone(Allowance wanted) {
+        String options = wanted.firewalld();
+        return options != null
+                && !options.startsWith("--zone=")
+                && suspects(wanted).stream().anyMatch(chain -> chain.table().equals("firewalld"));
+    }
+
     private Stream<String> commands(Allowance wanted, NftChain chain) {
         if (chain.table().equals("firewalld")) {
             return Stream.ofNullable(wanted.firewalld())
@@ -82,8 +90,15 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
             return insert(program + " -t " + chain.table(), wanted, match);
         }
         // `ufw disable` deletes this chain but leaves others behind.
-        boolean ufw = chains.stream().anyMatch(it -> it.name().equals("ufw-user-input"));
-        return ufw && match.ufw() != null ? "ufw " + match.ufw() : insert(program, wanted, match);
+        String marker = chain.family().equals("ip6") ? "ufw6-user-input" : "ufw-user-input";
+        boolean ufw = chains.stream().anyMatch(it -> it.name().equals(marker));
+        return ufw && match.ufw() != null ? ufw(match.ufw()) : insert(program, wanted, match);
+    }
+
+    /// `prepend` overrides a broader deny rule. ufw skips it if a deny rule has the same match,
+    /// and the plain form then replaces that rule.
+    private static String ufw(String rule) {
+        return "ufw " + rule.replaceFirst("allow", "prepend allow") + " && ufw " + rule;
     }
 
     private static String insert(String program, Allowance wanted, Allowance.Match match) {

@@ -75,13 +75,18 @@ public final class HostFirewall {
     /// Admits gossip, diagnostics and probes. [SpoofingRules] confines node addresses to the
     /// tunnel.
     static List<String> nodeRules(IpPrefix nodes) {
-        return List.of(
-                "-A %s -s %2$s -d %2$s -p udp -m udp --dport %3$s -j ACCEPT"
-                        .formatted(
-                                Iptables.NODES_CHAIN,
-                                nodes,
-                                CounterPair.AGENT_PORTS.replace('-', ':')),
-                "-A %s -s %2$s -d %2$s -p udp -m udp --dport %3$d -j ACCEPT"
-                        .formatted(Iptables.NODES_CHAIN, nodes, NftRuleset.INSIDE_PORT));
+        List<String> ports =
+                List.of(
+                        CounterPair.AGENT_PORTS.replace('-', ':'),
+                        String.valueOf(NftRuleset.INSIDE_PORT));
+        List<String> rules = new ArrayList<>();
+        for (String chain : List.of(Iptables.NODES_CHAIN, Iptables.NODES_OUT_CHAIN)) {
+            for (String port : ports) {
+                rules.add(
+                        "-A %s -s %2$s -d %2$s -p udp -m udp --dport %3$s -j ACCEPT"
+                                .formatted(chain, nodes, port));
+            }
+        }
+        return rules;
     }
 }

@@ -26,6 +26,7 @@ record Iptables(String program) {
 
     static final String CHAIN = "WARREN";
     static final String NODES_CHAIN = CHAIN + "-NODES";
+    static final String NODES_OUT_CHAIN = NODES_CHAIN + "-OUT";
 
     private static final Pattern WORD_WITH_QUOTE = Pattern.compile("\\S*\"\\S*");
 
@@ -39,6 +40,7 @@ record Iptables(String program) {
     private static final Hook FORWARD = new Hook("FORWARD", CHAIN);
     private static final Hook INPUT = new Hook("INPUT", CHAIN + "-DNS");
     private static final Hook INPUT6 = new Hook("INPUT", NODES_CHAIN);
+    private static final Hook OUTPUT6 = new Hook("OUTPUT", NODES_OUT_CHAIN);
 
     /// Containers may ask this node's resolver. The guard drops what others send there.
     private static final List<String> DNS_RULES =
@@ -72,7 +74,15 @@ record Iptables(String program) {
     /// Which of the chains that matter here exist in the nftables backend.
     private static List<String> nftChains(String family) throws IOException {
         Set<String> names =
-                Set.of(FORWARD.builtIn, FORWARD.ours, INPUT.builtIn, INPUT.ours, INPUT6.ours);
+                family.equals("ip6")
+                        ? Set.of(
+                                FORWARD.builtIn,
+                                FORWARD.ours,
+                                INPUT6.builtIn,
+                                INPUT6.ours,
+                                OUTPUT6.builtIn,
+                                OUTPUT6.ours)
+                        : Set.of(FORWARD.builtIn, FORWARD.ours, INPUT.builtIn, INPUT.ours);
         try (Nftables nftables = Nftables.open()) {
             return nftables.chains().stream()
                     .filter(chain -> chain.family().equals(family))
@@ -103,13 +113,18 @@ record Iptables(String program) {
         List<String> forwarding = startingWith(rules, "-A " + CHAIN + " ");
         return program.startsWith("ip6")
                 ? Map.of(
-                        FORWARD, forwarding, INPUT6, startingWith(rules, "-A " + NODES_CHAIN + " "))
+                        FORWARD,
+                        forwarding,
+                        INPUT6,
+                        startingWith(rules, "-A " + NODES_CHAIN + " "),
+                        OUTPUT6,
+                        startingWith(rules, "-A " + NODES_OUT_CHAIN + " "))
                 : Map.of(FORWARD, forwarding, INPUT, DNS_RULES);
     }
 
     /// Whether all that judges anything leads first to our chains.
     ///
-    /// @param rules of [#CHAIN] and [#NODES_CHAIN]
+    /// @param rules of [#CHAIN], [#NODES_CHAIN] and [#NODES_OUT_CHAIN]
     boolean holds(List<String> rules) throws IOException {
         List<String> listed = list();
         return wanted(rules).entrySet().stream()
@@ -152,7 +167,7 @@ record Iptables(String program) {
     void remove() throws IOException {
         List<String> listed = list();
         List<String> script = new ArrayList<>();
-        for (Hook hook : List.of(FORWARD, INPUT, INPUT6)) {
+        for (Hook hook : List.of(FORWARD, INPUT, INPUT6, OUTPUT6)) {
             if (listed.contains("-N " + hook.ours)) {
                 script.addAll(jumpsDeleted(hook, listed));
                 script.add("-F " + hook.ours);

@@ -31,7 +31,13 @@ public enum NftFeature {
     FIB(
             "CONFIG_NFT_FIB_INET",
             "VXLAN is disabled and all traffic uses WireGuard",
-            "chain wr_route { type filter hook prerouting priority 0; fib saddr . iif oif exists; }");
+            "chain wr_route { type filter hook prerouting priority 0; fib saddr . iif oif exists; }"),
+    DYNAMIC_SETS(
+            "dynamic nftables sets",
+            "underlay hosts that use overlay addresses are not reported",
+            "set wr_seen { "
+                    + SpoofingRules.CONFLICTS_TYPE
+                    + "; }\nchain wr_record { meta pkttype host update @wr_seen { ip saddr }; }");
 
     private final String option;
     private final String consequence;

@@ -94,7 +94,8 @@ public record NftRuleset(
         NftScript script = new NftScript(variables(missing));
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
-        SpoofingRules.add(script, this, senders, counted);
+        SpoofingRules.add(
+                script, this, senders, counted, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
             ProbeRules.addOutgoing(script, ports);
         }

@@ -13,6 +13,9 @@ final class SpoofingRules {
     /// The set of overlay IPv4 addresses that recently sent to this host over the underlay.
     static final String CONFLICTS = "wr_conflicts";
 
+    static final String CONFLICTS_TYPE =
+            "typeof ip saddr; flags dynamic, timeout; timeout 30s; size 16";
+
     /// Source routes would take packets past the checks of their destination.
     ///
     /// The tunnel's datagrams are sent without DF, so "fragmentation needed" about one is forged.
@@ -39,7 +42,6 @@ final class SpoofingRules {
     private static final String CONFLICT =
             """
             iifname != $containers iifname != $gwbridge meta pkttype host ip daddr != $overlay4 update @wr_conflicts { ip saddr }
-            $drop
             """;
 
     private static final String FROM_CONTAINER =
@@ -68,7 +70,8 @@ final class SpoofingRules {
             NftScript script,
             NftRuleset rules,
             List<NftRuleset.VxlanSender> senders,
-            boolean counted) {
+            boolean counted,
+            boolean dynamicSets) {
         List<String> inside = new ArrayList<>(List.of("lo", rules.tunnel()));
 
         script.add(Hook.PREROUTING, FORGERIES);
@@ -113,11 +116,11 @@ final class SpoofingRules {
         script.add(
                 Hook.POSTROUTING,
                 "oifname @wr_inside accept\nip saddr $overlay4 $drop\ngoto wr_underlay");
-        script.set(
-                CONFLICTS,
-                "typeof ip saddr; flags dynamic, timeout; timeout 30s; size 16",
-                Stream.empty());
-        script.add("wr_conflict", CONFLICT);
+        if (dynamicSets) {
+            script.set(CONFLICTS, CONFLICTS_TYPE, Stream.empty());
+            script.add("wr_conflict", CONFLICT);
+        }
+        script.add("wr_conflict", "$drop");
         script.add("wr_underlay", UNDERLAY);
     }
 

@@ -2,6 +2,8 @@
 package warren.agent.firewall;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,5 +32,40 @@ class FirewallCommandsTest {
     @Test
     void aNameThatNeedsQuotingGetsNoCommand() {
         assertEquals("", command(new NftChain("inet", "it's", "f", "forward")));
+    }
+
+    @Test
+    void ufwIsUsedForIpv6OnlyIfItManagesIpv6() {
+        var input = new NftChain("ip6", "filter", "INPUT", "input");
+        var ufw4 = new NftChain("ip", "filter", "ufw-user-input", null);
+        var ufw6 = new NftChain("ip6", "filter", "ufw6-user-input", null);
+        var wanted = Allowance.agents(IpPrefix.parse("fd00::/48"));
+        assertEquals(
+                "ip6tables -I INPUT -s fd00::/48 -j ACCEPT",
+                new FirewallCommands(List.of(input, ufw4), List.of()).command(wanted));
+        assertEquals(
+                "ufw prepend allow from fd00::/48 && ufw allow from fd00::/48",
+                new FirewallCommands(List.of(input, ufw4, ufw6), List.of()).command(wanted));
+    }
+
+    @Test
+    void ufwRouteRulesArePrepended() {
+        String command =
+                command(
+                        new NftChain("ip", "filter", "FORWARD", "forward"),
+                        new NftChain("ip", "filter", "ufw-user-input", null));
+        assertTrue(command.startsWith("ufw route prepend allow from 10.100.0.0/16 "), command);
+    }
+
+    @Test
+    void onlyFirewalldCommandsWithoutAZoneUseTheDefaultZone() {
+        var firewalld =
+                new FirewallCommands(
+                        List.of(new NftChain("inet", "firewalld", "filter_INPUT", "input")),
+                        List.of());
+        assertTrue(firewalld.usesDefaultZone(Allowance.inbound(1)));
+        assertFalse(firewalld.usesDefaultZone(Allowance.agents(Rulesets.FULL.nodes())));
+        assertFalse(
+                new FirewallCommands(List.of(), List.of()).usesDefaultZone(Allowance.inbound(1)));
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.linux.namespace.NetworkNamespace;
 
@@ -165,11 +166,16 @@ class HostFirewallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ip6tables-nft", "ip6tables-legacy"})
-    void gossipIsAdmittedUntilTheRulesAreRemoved(String iptables) throws IOException {
+    @CsvSource({
+        "ip6tables-nft, INPUT",
+        "ip6tables-nft, OUTPUT",
+        "ip6tables-legacy, INPUT",
+        "ip6tables-legacy, OUTPUT"
+    })
+    void gossipIsAdmittedUntilTheRulesAreRemoved(String iptables, String chain) throws IOException {
         inNamespace(
                 () -> {
-                    run(iptables + " -P INPUT DROP");
+                    run(iptables + " -P " + chain + " DROP");
                     String before = run(iptables + " -S");
                     List<String> rules = HostFirewall.nodeRules(Rulesets.FULL.nodes());
                     new HostFirewall().open(rules);

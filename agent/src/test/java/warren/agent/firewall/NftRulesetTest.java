@@ -114,4 +114,11 @@ class NftRulesetTest {
         return FULL.replaceFirst("(?s).*chain " + name + " \\{\n(.*?)\t}\n.*", "$1")
                 .replace("\t", "");
     }
+
+    @Test
+    void withoutDynamicSetsConflictsAreStillDropped() {
+        String text = Rulesets.FULL.text(Set.of(NftFeature.DYNAMIC_SETS));
+        assertEquals(FULL.replaceAll(".*wr_conflicts.*\n", ""), text);
+        assertTrue(text.contains("chain wr_conflict {\n\t\tcounter drop\n"), text);
+    }
 }
