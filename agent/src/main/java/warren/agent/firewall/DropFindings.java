@@ -123,13 +123,18 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                 firewalls.suspects(wanted).stream()
                         .map(FirewallCommands::name)
                         .collect(Collectors.joining(", "));
+        String command = firewalls.command(wanted);
+        String notes =
+                (firewalls.usesDefaultZone(wanted) ? ZONE_NOTE : "")
+                        + (FirewallCommands.isTemporary(command)
+                                ? "; nft and iptables rules last only until a reboot or firewall reload"
+                                : "");
         Finding finding =
                 code.of(
                         "this host's "
                                 + cause
                                 + (chains.isEmpty() ? "" : " (nftables: " + chains + ")"),
-                        firewalls.usesDefaultZone(wanted) ? remedy + ZONE_NOTE : remedy);
-        String command = firewalls.command(wanted);
+                        remedy + notes);
         return command.isEmpty() ? finding : finding.withCommand(command);
     }
 }

@@ -119,4 +119,9 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
     static String name(NftChain chain) {
         return chain.family() + " " + chain.table() + " " + chain.name();
     }
+
+    /// Whether part of a [#command] is not saved.
+    static boolean isTemporary(String command) {
+        return command.matches("(.* && )?(nft|ip6?tables).*");
+    }
 }

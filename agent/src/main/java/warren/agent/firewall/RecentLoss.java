@@ -37,9 +37,10 @@ final class RecentLoss {
         latest = sample;
     }
 
-    /// Whether packets are lost and none has passed since the table was loaded.
+    /// Whether packets are lost and none has passed since the table was loaded, or during a
+    /// run of more than isolated losses.
     boolean isBlocked() {
-        return lost() > 0 && latest.passed == 0;
+        return (lost() > 0 && latest.passed == 0) || (lost() > TOLERATED && isTotal());
     }
 
     boolean isLossy() {

@@ -68,4 +68,15 @@ class FirewallCommandsTest {
         assertFalse(
                 new FirewallCommands(List.of(), List.of()).usesDefaultZone(Allowance.inbound(1)));
     }
+
+    @Test
+    void nftAndIptablesRulesAreTemporary() {
+        var forward = new NftChain("ip", "filter", "FORWARD", "forward");
+        assertTrue(FirewallCommands.isTemporary(command(forward)));
+        assertTrue(
+                FirewallCommands.isTemporary(command(new NftChain("inet", "own", "f", "forward"))));
+        assertFalse(
+                FirewallCommands.isTemporary(
+                        command(forward, new NftChain("ip", "filter", "ufw-user-input", null))));
+    }
 }

@@ -43,4 +43,14 @@ class RecentLossTest {
         loss.add(new RecentLoss.Sample(100, 200, 300), 0);
         assertFalse(lossyAt(1, 400, 400));
     }
+
+    @Test
+    void totalLossThatStartsLaterIsABlock() {
+        var later = new RecentLoss();
+        later.add(new RecentLoss.Sample(9, 9, 9), 1);
+        later.add(new RecentLoss.Sample(9, 14, 9), 2);
+        assertFalse(later.isBlocked());
+        later.add(new RecentLoss.Sample(9, 15, 9), 3);
+        assertTrue(later.isBlocked());
+    }
 }
