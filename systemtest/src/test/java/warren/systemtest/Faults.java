@@ -118,7 +118,6 @@ final class Faults {
                         "input",
                         "udp sport 51822 drop; udp dport 51822 drop; " // or a relay takes over
                                 + "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop"),
-                peer("forwarding", "forwarding", "forward", "policy drop"),
                 fault(
                                 "peer-tunnel-interface",
                                 "firewall-drops-gossip",

@@ -88,7 +88,9 @@ final class Doctor {
             vxlan(here).forEach(step -> report.add(ProblemCode.VXLAN_BLOCKED, step));
         }
         report.add(ProblemCode.MTU_TOO_SMALL, mtu(here));
-        parts.dns().get().forEach(step -> report.add(ProblemCode.DNS_FAILED, step));
+        if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
+            parts.dns().get().forEach(step -> report.add(ProblemCode.DNS_FAILED, step));
+        }
     }
 
     /// @param problem null if all is well
