@@ -25,6 +25,7 @@ final class Commands {
                     TokenCommand.VERB,
                     StatusCommand.VERB,
                     PeersCommand.VERB,
+                    ContainersCommand.VERB,
                     AddressesCommand.VERB,
                     WhyCommand.VERB,
                     PingCommand.VERB,

@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
 import warren.control.Message;
 import warren.control.PeerStatus;
@@ -13,18 +14,25 @@ final class PeersCommand {
                     "peers",
                     "list the other nodes and the path to each",
                     List.of(),
-                    List.of(Option.JSON),
+                    List.of(Watch.OPTION, Option.JSON),
                     PeersCommand::run);
 
     private PeersCommand() {}
 
     private static int run(Words words, Console console) throws IOException {
-        List<PeerStatus> peers = console.client().peers();
-        if (words.has(Option.JSON)) {
-            console.out().println(Message.jsonText(peers));
-        } else {
-            PeersText.print(peers, console.out());
+        boolean json = words.has(Option.JSON);
+        if (words.has(Watch.OPTION)) {
+            return Watch.run(console, json, out -> print(console.client().peers(), json, out));
         }
+        print(console.client().peers(), json, console.out());
         return Exit.DONE;
+    }
+
+    private static void print(List<PeerStatus> peers, boolean json, PrintStream out) {
+        if (json) {
+            out.println(Message.jsonText(peers));
+        } else {
+            PeersText.print(peers, out);
+        }
     }
 }

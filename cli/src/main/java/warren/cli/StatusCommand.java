@@ -2,28 +2,53 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
 import warren.control.Status;
 
 /// `warren status`: this node, its cluster and its containers.
 final class StatusCommand {
+    private static final Option CHECK =
+            Option.flag(
+                    "--check",
+                    "exit with 1 if there is a problem or this host is not in a cluster");
+
     static final Verb VERB =
             new Verb(
                     "status",
                     "show this node's health, cluster and containers",
                     List.of(),
-                    List.of(Option.JSON),
+                    List.of(CHECK, Watch.OPTION, Option.JSON),
                     StatusCommand::run);
 
     private StatusCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Words words, Console console) throws IOException, UsageException {
+        boolean json = words.has(Option.JSON);
+        if (words.has(Watch.OPTION)) {
+            if (words.has(CHECK)) {
+                throw new UsageException("--check and --watch cannot be combined");
+            }
+            return Watch.run(console, json, out -> print(console.client().status(), json, out));
+        }
         Status status = console.client().status();
-        if (words.has(Option.JSON)) {
-            console.out().println(status.jsonText());
-        } else {
-            StatusText.print(status, console.out());
+        print(status, json, console.out());
+        if (words.has(CHECK)
+                && (!status.problems().isEmpty() || status.state() != Status.State.JOINED)) {
+            console.complain(
+                    status.problems().isEmpty()
+                            ? "this host is not in a cluster"
+                            : "this node reports problems");
+            return Exit.FAILED;
         }
         return Exit.DONE;
+    }
+
+    private static void print(Status status, boolean json, PrintStream out) {
+        if (json) {
+            out.println(status.jsonText());
+        } else {
+            StatusText.print(status, out);
+        }
     }
 }

@@ -114,6 +114,10 @@ public final class ControlClient {
         return Message.read(Status.class, http.get("/v1/status", QUICK));
     }
 
+    public List<ClusterContainer> containers() throws IOException {
+        return Message.readList(ClusterContainer.class, http.get("/v1/containers", QUICK));
+    }
+
     public List<PeerStatus> peers() throws IOException {
         return Message.readList(PeerStatus.class, http.get("/v1/peers", QUICK));
     }

@@ -77,6 +77,7 @@ public final class HttpApi implements AutoCloseable {
                 .post("/v1/leave", answer(LeaveRequest.class, agent::leave))
                 .get("/v1/status", answer(agent::status))
                 .get("/v1/peers", handle(_ -> Message.json(agent.node().peers())))
+                .get("/v1/containers", handle(_ -> Message.json(agent.node().containers())))
                 .post("/v1/why", answer(WhyRequest.class, it -> agent.node().why(it)))
                 .post("/v1/ping", answer(NodeRequest.class, it -> agent.node().ping(it)))
                 .get("/v1/doctor", answer(agent::doctor))

@@ -6,6 +6,7 @@ import java.util.List;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.ClusterContainer;
 import warren.control.CniSetup;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
@@ -62,6 +63,9 @@ public interface NodeApi {
 
     /// Checks the machine against the network requirements.
     Explanation doctor() throws IOException;
+
+    /// The containers of all nodes.
+    List<ClusterContainer> containers() throws IOException;
 
     AddressReport addresses() throws IOException;
 

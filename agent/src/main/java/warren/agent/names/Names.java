@@ -19,6 +19,7 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.control.ClusterContainer;
 import warren.control.Finding;
 import warren.control.Step;
 import warren.net.IpAddress;
@@ -100,6 +101,11 @@ public final class Names implements AutoCloseable {
     /// The addresses of the containers with a name, or else of the nodes; local ones first.
     public List<IpAddress> find(String name) {
         return directory.table().find(NamedAddress.ofTitle(name), _ -> true, true);
+    }
+
+    public List<ClusterContainer> containers() {
+        return new ContainerList(cluster, gossip.networks().table())
+                .of(gossip.view(), local, gossip.names());
     }
 
     /// What keeps containers from resolving names, one sentence each.

@@ -17,6 +17,7 @@ import warren.cluster.store.PendingPeer;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.ClusterContainer;
 import warren.control.CniSetup;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
@@ -164,6 +165,11 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public List<PeerStatus> peers() {
         return parts.report.peers();
+    }
+
+    @Override
+    public List<ClusterContainer> containers() {
+        return parts.names.containers();
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.ClusterContainer;
 import warren.control.CniSetup;
 import warren.control.ControlClient;
 import warren.control.DetachRequest;
@@ -81,6 +82,8 @@ class HttpApiTest {
         assertEquals(new Token("token"), client.token());
         assertEquals(Status.State.UNINITIALISED, client.status().state());
         assertEquals(1000, client.peers().size());
+        assertEquals(node.containers(), client.containers());
+        assertEquals(node.rotateKey(), client.rotateKey());
         assertEquals(1, client.addresses().claimed());
         assertEquals(node.why(new WhyRequest("a", "b")), client.why(new WhyRequest("a", "b")));
         assertEquals(node.ping(new NodeRequest("b")), client.ping(new NodeRequest("b")));
@@ -273,6 +276,11 @@ class HttpApiTest {
         @Override
         public Status status() {
             return Status.uninitialised(List.of());
+        }
+
+        @Override
+        public List<ClusterContainer> containers() {
+            return List.of(new ClusterContainer("db", "n", "i", "warren", "10.100.0.2", "running"));
         }
 
         @Override

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import warren.agent.container.Container;
+import warren.agent.member.MembersView;
+import warren.agent.member.Ownership;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.control.ClusterContainer;
+import warren.net.IpAddress;
+
+/// Lists the cluster's containers from the names that gossip has delivered, without asking any
+/// node.
+final class ContainerList {
+    private static final String COMMON_NETWORK = "warren";
+
+    private final ClusterDescriptor cluster;
+    private final NetworkTable networks;
+    private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
+
+    ContainerList(ClusterDescriptor cluster, NetworkTable networks) {
+        this.cluster = cluster;
+        this.networks = networks;
+    }
+
+    /// Sorted by name, then by node.
+    List<ClusterContainer> of(
+            MembersView view, LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+        List<ClusterContainer> all = new ArrayList<>();
+        for (Container container : local.containers().values()) {
+            all.add(
+                    entry(
+                            container.isUnnamed() ? "" : container.title(),
+                            view.own(),
+                            container.address(),
+                            state(
+                                    local.starting().contains(container.address()),
+                                    container.names().healthy())));
+        }
+        Ownership ownership = Ownership.of(cluster, view);
+        for (Member peer : ownership.peers()) {
+            Map<IpAddress, List<String>> byAddress =
+                    published.getOrDefault(peer.id(), List.of()).stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            NamedAddress::address,
+                                            Collectors.mapping(
+                                                    NamedAddress::name, Collectors.toList())));
+            byAddress.forEach(
+                    (address, names) -> {
+                        if (peer.id().equals(ownership.owner(address))
+                                && !isNodeItself(peer.record(), address, names)) {
+                            all.add(remote(peer, address, names));
+                        }
+                    });
+        }
+        all.sort(
+                Comparator.comparing(ClusterContainer::name)
+                        .thenComparing(ClusterContainer::node)
+                        .thenComparing(ClusterContainer::address));
+        return all;
+    }
+
+    /// A container may have its node's name, but the node takes the first usable address of a
+    /// block.
+    private boolean isNodeItself(NodeRecord node, IpAddress address, List<String> names) {
+        return names.equals(List.of(NamedAddress.ofTitle(node.name())))
+                && cluster.network().around(address).isCommon()
+                && (address.low() == cluster.network().prefix().address().low() + 1
+                        || node.content().claims().stream()
+                                .anyMatch(claim -> claim.prefix().address().equals(address)));
+    }
+
+    private ClusterContainer remote(Member peer, IpAddress address, List<String> names) {
+        String state =
+                state(
+                        names.contains(NameEncoding.STARTING),
+                        !names.contains(NameEncoding.UNHEALTHY));
+        return entry(
+                Objects.requireNonNullElse(NameEncoding.title(names), ""),
+                peer.record(),
+                address,
+                peer.state() == MemberState.DEAD ? "unknown" : state);
+    }
+
+    private static String state(boolean starting, boolean healthy) {
+        if (starting) {
+            return "starting";
+        }
+        return healthy ? "running" : "unhealthy";
+    }
+
+    private ClusterContainer entry(String name, NodeRecord node, IpAddress address, String state) {
+        String network =
+                networkNames.computeIfAbsent(cluster.network().around(address), this::name);
+        return new ClusterContainer(
+                name, node.name(), node.id().toString(), network, address.toString(), state);
+    }
+
+    private String name(ContainerNetwork network) {
+        if (network.isCommon()) {
+            return COMMON_NETWORK;
+        }
+        NetworkEntry.Definition named = networks.owner(network.number());
+        return named == null ? network.toString() : named.name();
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.control.ClusterContainer;
+import warren.control.ControlClient;
+import warren.control.Message;
+import warren.control.Status;
+
+final class MonitoringCommandsTest {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    @AutoClose private FakeAgent agent;
+    private Path socket;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        socket = directory.resolve("agent.sock");
+        agent = new FakeAgent(socket);
+    }
+
+    @Test
+    void onlyCheckTurnsAProblemIntoAnExitCode() throws Exception {
+        for (List<String> problems : List.of(List.<String>of(), List.of("the disk is full"))) {
+            agent.answer(
+                    "/v1/status",
+                    200,
+                    new Status(Status.State.JOINED, "c", "n", null, List.of(), problems)
+                            .jsonText());
+            assertEquals(
+                    run(Exit.DONE, "status --json"), run(problems.size(), "status --check --json"));
+        }
+        agent.answer("/v1/status", 200, Status.uninitialised(List.of()).jsonText());
+        run(Exit.FAILED, "status --check");
+        run(Exit.USAGE, "status --check --watch");
+    }
+
+    @Test
+    void containersAreATable() throws Exception {
+        agent.answer(
+                "/v1/containers",
+                200,
+                Message.jsonText(
+                        List.of(
+                                new ClusterContainer(
+                                        "db", "b", "ab", "shop", "10.100.192.2", "running"))));
+        assertEquals(
+                "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
+                run(Exit.DONE, "containers"));
+    }
+
+    @Test
+    void watchOutlastsAnErrorAndStopsWhenItsOutputCloses() {
+        Console console =
+                new Console(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        () -> null);
+        AtomicInteger frames = new AtomicInteger();
+        Watch.run(
+                console,
+                true,
+                frame -> {
+                    frame.println(frames.incrementAndGet());
+                    if (frames.get() == 2) {
+                        throw new IOException("the agent is not running");
+                    }
+                    if (frames.get() == 4) {
+                        console.out().close();
+                    }
+                },
+                Duration.ZERO);
+        assertEquals("1\n3\n", out.toString(UTF_8));
+        assertEquals("warren: the agent is not running\n", err.toString(UTF_8));
+    }
+
+    private String run(int exit, String line) {
+        out.reset();
+        Console console =
+                new Console(
+                        new ByteArrayInputStream(new byte[0]),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        () -> new ControlClient(socket));
+        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
+        return out.toString(UTF_8);
+    }
+}
