@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.tunnel.PeerWish;
+import warren.cluster.node.NodeId;
 import warren.linux.route.Link;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -33,6 +34,7 @@ record ManyPeers(List<PeerWish> wishes) {
         moved.set(
                 0,
                 new PeerWish(
+                        one.id(),
                         one.publicKey(),
                         one.presharedKey(),
                         allowed,
@@ -47,6 +49,7 @@ record ManyPeers(List<PeerWish> wishes) {
         byte[] shared = new byte[32];
         random.nextBytes(shared);
         return new PeerWish(
+                new NodeId(0, number),
                 new PublicKey(key),
                 new PresharedKey(shared),
                 List.of(block, IpPrefix.of(nodeAddress(number))),

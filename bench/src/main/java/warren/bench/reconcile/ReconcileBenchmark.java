@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -151,6 +152,7 @@ public final class ReconcileBenchmark {
                                 PeerPlan.changes(
                                         wished.wishes(),
                                         state.peers(),
+                                        Map.of(),
                                         trials,
                                         true,
                                         Instant.now())));
