@@ -95,7 +95,11 @@ public record Assessment(
                         || tested.stream().anyMatch(PeerEvidence::isConnected))) {
             all.add(
                     ProblemCode.PEER_UNREACHABLE.of(
-                            "and " + untested + " more peers do not answer",
+                            tested.isEmpty()
+                                    ? untested
+                                            + (untested == 1 ? " peer does" : " peers do")
+                                            + " not answer"
+                                    : "and " + untested + " more peers do not answer",
                             "`warren peers` lists all, and `warren why NODE` tests one"));
         }
         return all;

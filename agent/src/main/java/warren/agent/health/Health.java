@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ public final class Health {
     private final Supplier<List<CheckResult>> local;
     private final Function<List<Suspect>, List<PeerEvidence>> tester;
     private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
+    private final AtomicBoolean refreshing = new AtomicBoolean();
 
     /// @param tester tests peers in parallel
     public Health(
@@ -63,10 +65,48 @@ public final class Health {
         return assess(_ -> false);
     }
 
+    /// Uses the last test results and refreshes them in the background. A silent peer without a
+    /// result counts as unreachable.
+    public Assessment assessWithoutWaiting() {
+        Connections connections = connections();
+        List<Suspect> named = select(connections);
+        List<PeerEvidence> known = new ArrayList<>();
+        for (Suspect suspect : named) {
+            PeerEvidence last = results.get(suspect.member().id());
+            if (last != null && !last.tested().isBefore(suspect.since())) {
+                known.add(last);
+            }
+        }
+        if (known.stream().filter(this::isRecent).count() < named.size()
+                && refreshing.compareAndSet(false, true)) {
+            host.start("health", () -> refresh(named));
+        }
+        known.sort(Comparator.comparing(PeerEvidence::handle));
+        return Assessment.of(local.get(), connections, known);
+    }
+
+    private void refresh(List<Suspect> named) {
+        try {
+            test(named, this::isRecent);
+        } finally {
+            refreshing.set(false);
+        }
+    }
+
     private Assessment assess(Predicate<PeerEvidence> reusable) {
         Connections connections = connections();
+        List<PeerEvidence> tested = test(select(connections), reusable);
+        return Assessment.of(local.get(), connections, tested);
+    }
+
+    /// Selects the peers to test, and discards the results of all others.
+    private List<Suspect> select(Connections connections) {
         List<Suspect> named = connections.silent().reversed().stream().limit(TESTED).toList();
         results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
+        return named;
+    }
+
+    private List<PeerEvidence> test(List<Suspect> named, Predicate<PeerEvidence> reusable) {
         List<PeerEvidence> tested = new ArrayList<>();
         List<Suspect> untested = new ArrayList<>();
         for (Suspect suspect : named) {
@@ -82,7 +122,7 @@ public final class Health {
             tested.add(fresh);
         }
         tested.sort(Comparator.comparing(PeerEvidence::handle));
-        return Assessment.of(local.get(), connections, tested);
+        return tested;
     }
 
     /// Assesses this host and at most one peer, which the caller has tested. Later assessments

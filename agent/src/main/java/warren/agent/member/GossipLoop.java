@@ -234,6 +234,11 @@ public final class GossipLoop implements KeyPublisher {
         return loop.call(() -> gossip.unanswered(host.nanoTime()), PATIENCE);
     }
 
+    /// See [Gossip#latencies].
+    public Map<NodeId, Long> latencies() throws IOException {
+        return loop.call(() -> gossip.latencies(host.nanoTime()), PATIENCE);
+    }
+
     public List<Unreadable> unreadable() throws IOException {
         return loop.call(() -> gossip.unreadable(host.nanoTime()), PATIENCE);
     }

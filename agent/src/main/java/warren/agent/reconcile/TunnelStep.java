@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.member.Ownership;
@@ -19,13 +18,11 @@ import warren.agent.tunnel.PeerWish;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.ClusterId;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.Finding;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
-import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -194,19 +191,5 @@ public final class TunnelStep {
         } finally {
             state.destroy();
         }
-    }
-
-    /// The state of one peer, or null where the device does not have it, or for another member.
-    public static @Nullable PeerState find(DeviceState state, Member member) {
-        IpPrefix address = IpPrefix.of(member.address());
-        return state.peer(member.record().content().wireguardKey())
-                .filter(peer -> KeyOwners.isOf(member, peer))
-                // During a rotation, the device may still have the previous key.
-                .or(
-                        () ->
-                                state.peers().stream()
-                                        .filter(peer -> peer.allowedIps().contains(address))
-                                        .findFirst())
-                .orElse(null);
     }
 }

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -22,7 +24,6 @@ import warren.agent.member.SecretRotator;
 import warren.agent.member.Standing;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Reconciler;
-import warren.agent.reconcile.TunnelStep;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.gossip.Unreadable;
@@ -202,7 +203,14 @@ public final class StatusReport {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());
         Instant now = host.instant();
         List<Unreadable> unreadable = unreadable();
+        Map<NodeId, String> names = new HashMap<>();
+        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
         DeviceState device = device();
+        // Not by key: during a rotation, the device may still have the previous one.
+        Map<IpPrefix, PeerState> byAddress = new HashMap<>();
+        for (PeerState peer : device.peers()) {
+            peer.allowedIps().forEach(allowed -> byAddress.put(allowed, peer));
+        }
         try {
             return gossip.view().members().stream()
                     .filter(member -> isShown(member, host.nanoTime()))
@@ -210,7 +218,8 @@ public final class StatusReport {
                             member ->
                                     peer(
                                             member,
-                                            TunnelStep.find(device, member),
+                                            byAddress.get(IpPrefix.of(member.address())),
+                                            names,
                                             ownership,
                                             unreadable,
                                             now))
@@ -239,6 +248,7 @@ public final class StatusReport {
     private PeerStatus peer(
             Member member,
             @Nullable PeerState state,
+            Map<NodeId, String> names,
             Ownership ownership,
             List<Unreadable> unreadable,
             Instant now) {
@@ -254,7 +264,7 @@ public final class StatusReport {
                 member.state().name().toLowerCase(Locale.ROOT),
                 reconciler.ways().isUnencrypted(record.id())
                         ? "vxlan"
-                        : direct ? path(record.id()) : "none",
+                        : direct ? path(record.id(), names) : "none",
                 state == null || state.endpoint() == null ? null : state.endpoint().toString(),
                 age,
                 state == null ? 0 : state.rxBytes(),
@@ -276,16 +286,11 @@ public final class StatusReport {
                 : contact.lastHandshake();
     }
 
-    private String path(NodeId peer) {
+    private String path(NodeId peer, Map<NodeId, String> names) {
         NodeId relay = reconciler.ways().relay(peer);
         return relay == null
                 ? "direct"
-                : "relayed by "
-                        + gossip.view().members().stream()
-                                .filter(member -> member.id().equals(relay))
-                                .map(member -> member.record().name())
-                                .findFirst()
-                                .orElse(relay.toString());
+                : "relayed by " + names.getOrDefault(relay, relay.toString());
     }
 
     private static @Nullable Long age(@Nullable Instant handshake, Instant now) {

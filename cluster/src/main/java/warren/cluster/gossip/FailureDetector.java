@@ -26,6 +26,8 @@ final class FailureDetector {
 
     private record Relay(MemberEntry origin, int number) {}
 
+    private record Ping(MemberEntry target, long sentNanos) {}
+
     private final NodeId self;
     private final Roster roster;
     private final MemberTable table;
@@ -33,7 +35,7 @@ final class FailureDetector {
     private final Timers timers;
     private final RandomGenerator random;
     private final Outbox outbox;
-    private final Map<Integer, MemberEntry> probes = new HashMap<>();
+    private final Map<Integer, Ping> probes = new HashMap<>();
 
     /// Pings on behalf of others; the oldest is dropped first.
     private final Map<Integer, Relay> relays = BoundedMap.byAge(GossipLayout.MAX_RELAYS);
@@ -86,11 +88,13 @@ final class FailureDetector {
 
     void onAck(MemberEntry from, int number, long nowNanos) {
         from.link().ackReceived();
-        MemberEntry target = probes.remove(number);
-        if (target != null) {
+        Ping ping = probes.remove(number);
+        if (ping != null) {
+            MemberEntry target = ping.target;
             table.feelsBetter();
             if (target == from) {
                 from.link().missed = 0;
+                from.link().roundTripNanos = nowNanos - ping.sentNanos;
             } else if (++target.link().missed % MISSED == 2) {
                 outbox.on(new GossipEvent.RecoveryDue(target.record));
             }
@@ -185,7 +189,7 @@ final class FailureDetector {
 
     private void probe(MemberEntry target, long nowNanos) {
         int number = ++lastNumber;
-        probes.put(number, target);
+        probes.put(number, new Ping(target, nowNanos));
         target.link().pingSent(nowNanos);
         long timeout = GossipLayout.PROBE_TIMEOUT * (1 + table.health());
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> askHelpers(number));
@@ -194,7 +198,8 @@ final class FailureDetector {
     }
 
     private void askHelpers(int number) {
-        MemberEntry target = probes.get(number);
+        Ping ping = probes.get(number);
+        MemberEntry target = ping == null ? null : ping.target;
         if (target == null || isGone(target)) {
             return;
         }
@@ -206,7 +211,8 @@ final class FailureDetector {
     }
 
     private void giveUp(int number, long nowNanos, long lateNanos) {
-        MemberEntry target = probes.remove(number);
+        Ping ping = probes.remove(number);
+        MemberEntry target = ping == null ? null : ping.target;
         if (target == null || lateNanos > GossipLayout.LATE || isGone(target)) {
             return;
         }

@@ -342,6 +342,19 @@ public final class Gossip {
         return since;
     }
 
+    /// The last round-trip time in nanoseconds to each ring peer that answers. Other members are
+    /// not probed.
+    public Map<NodeId, Long> latencies(long nowNanos) {
+        Map<NodeId, Long> latencies = new HashMap<>();
+        for (MemberEntry entry : roster.ring()) {
+            long nanos = entry.link().roundTripNanos;
+            if (nanos >= 0 && entry.unansweredSince(nowNanos).isEmpty()) {
+                latencies.put(entry.id, nanos);
+            }
+        }
+        return latencies;
+    }
+
     public long dropped(GossipDrop reason) {
         return parts.receiver.dropped(reason);
     }

@@ -15,6 +15,9 @@ final class PeerLink {
     /// How many pings in a row only helpers got answered.
     int missed;
 
+    /// The round-trip time of the last probe that it answered directly; negative before the first.
+    long roundTripNanos = -1;
+
     /// Our pings since its last ACK, and when the first and the last of them were sent.
     private int unanswered;
 
