@@ -45,6 +45,7 @@
     <jmh.version>1.37</jmh.version>
     <jackson.version>3.2.4</jackson.version>
     <helidon.version>4.5.0</helidon.version>
+    <prometheus.version>1.4.3</prometheus.version>
     <googleJavaFormat.version>1.35.0</googleJavaFormat.version>
 
     <!-- What a test JVM gets beyond the defaults; a module adds to it by setting this property. -->
@@ -87,6 +88,11 @@
         <groupId>io.helidon.webserver</groupId>
         <artifactId>helidon-webserver</artifactId>
         <version>${helidon.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -2,6 +2,7 @@
 
 /// The node's daemon. It computes the desired state from records and containers, and reconciles the
 /// kernel with it.
+@SuppressWarnings("requires-automatic") // packaging/add-descriptors makes them explicit
 module warren.agent {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
@@ -13,6 +14,8 @@ module warren.agent {
     requires warren.cluster;
     requires transitive warren.control;
     requires io.helidon.webserver;
+    requires io.prometheus.metrics.model;
+    requires io.prometheus.writer.text;
 
     exports warren.agent;
     exports warren.agent.config;

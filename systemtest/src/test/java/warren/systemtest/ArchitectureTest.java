@@ -72,6 +72,7 @@ final class ArchitectureTest {
             agent.health may use problem host firewall tunnel member
             agent.why may use health probe problem config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
+            agent.metrics may use problem api kernel
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.invitation may use problem api host store member
             agent.network may use problem api host container member engine

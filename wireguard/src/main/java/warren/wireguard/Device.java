@@ -329,6 +329,11 @@ public final class Device {
         return next;
     }
 
+    /// How many handshake initiations and responses were accepted.
+    public long handshakes() {
+        return receiver.handshakes();
+    }
+
     public Drops drops() {
         return drops;
     }

@@ -4,6 +4,7 @@ package warren.wireguard;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
 import warren.net.PublicKey;
@@ -16,6 +17,7 @@ final class HandshakeReceiver {
 
     private final Device device;
     private final CookieIssuer cookies;
+    private final LongAdder handshakes = new LongAdder();
 
     @GuardedBy("limiter")
     private final HandshakeRateLimiter limiter;
@@ -42,12 +44,12 @@ final class HandshakeReceiver {
             case INITIATION -> {
                 byte[] message = bytes(batch, index);
                 Drop refused = admit(message, MessageLayout.INITIATION_MAC1, arrival, underLoad);
-                yield refused != null ? refused : answer(message, arrival);
+                yield refused != null ? refused : count(answer(message, arrival));
             }
             case RESPONSE -> {
                 byte[] message = bytes(batch, index);
                 Drop refused = admit(message, MessageLayout.RESPONSE_MAC1, arrival, underLoad);
-                yield refused != null ? refused : complete(message, arrival);
+                yield refused != null ? refused : count(complete(message, arrival));
             }
         };
     }
@@ -116,5 +118,17 @@ final class HandshakeReceiver {
                 0,
                 message.length);
         return message;
+    }
+
+    private @Nullable Drop count(@Nullable Drop refused) {
+        if (refused == null) {
+            handshakes.increment();
+        }
+        return refused;
+    }
+
+    /// Needs no lock.
+    long handshakes() {
+        return handshakes.sum();
     }
 }

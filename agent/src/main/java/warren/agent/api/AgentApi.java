@@ -21,6 +21,9 @@ public interface AgentApi {
 
     Status status() throws IOException;
 
+    /// In the Prometheus text format.
+    byte[] metrics() throws IOException;
+
     /// Checks this machine, whether or not it is a node.
     default Explanation doctor() throws IOException {
         return node().doctor();

@@ -75,6 +75,7 @@ public final class HttpApi implements AutoCloseable {
                 .post("/v1/evict", answer(NodeRequest.class, it -> agent.node().evict(it)))
                 .post("/v1/forget", answer(NodeRequest.class, it -> agent.node().forget(it)))
                 .post("/v1/leave", answer(LeaveRequest.class, agent::leave))
+                .get("/metrics", new MetricsRoute(agent::metrics))
                 .get("/v1/status", answer(agent::status))
                 .get("/v1/peers", handle(_ -> Message.json(agent.node().peers())))
                 .get("/v1/containers", handle(_ -> Message.json(agent.node().containers())))

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.HostPort;
 import warren.control.Durations;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
 
 /// Settings for the services around the tunnel: DNS, Docker and key rotation. Immutable.
 ///
@@ -20,11 +23,17 @@ public final class ServiceSettings {
     private static final String DOCKER_SOCKET = "docker-socket";
     private static final String KEY_ROTATION = "key-rotation";
     private static final String SECRET_ROTATION = "secret-rotation";
+    private static final String METRICS = "metrics";
+    private static final String METRICS_PER_PEER = "metrics-per-peer";
     private static final String OFF = "off";
 
     public static final ServiceSettings DEFAULTS =
             new ServiceSettings(
                     Map.of(
+                            METRICS,
+                            OFF,
+                            METRICS_PER_PEER,
+                            true,
                             ALLOW_OVERLAP,
                             false,
                             DNS_IPV6,
@@ -64,9 +73,40 @@ public final class ServiceSettings {
         return Objects.equals(values.get(ALLOW_OVERLAP), true);
     }
 
+    /// Where to serve metrics over TCP; null if only on the agent's socket.
+    public @Nullable Endpoint metrics() {
+        return values.get(METRICS) instanceof Endpoint address ? address : null;
+    }
+
+    public boolean metricsPerPeer() {
+        return Objects.equals(values.get(METRICS_PER_PEER), true);
+    }
+
+    ServiceSettings withMetrics(String value) {
+        if (value.equals(OFF)) {
+            return with(METRICS, OFF);
+        }
+        try {
+            HostPort parsed = HostPort.parse(value, 0);
+            return with(METRICS, Endpoint.of(IpAddress.parse(parsed.host()), parsed.port()));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "expected an IP address and port, such as 127.0.0.1:9586 or [::]:9586, or off",
+                    e);
+        }
+    }
+
+    ServiceSettings withMetricsPerPeer(String value) {
+        return withSwitch(METRICS_PER_PEER, value);
+    }
+
     ServiceSettings withAllowOverlap(String value) {
+        return withSwitch(ALLOW_OVERLAP, value);
+    }
+
+    private ServiceSettings withSwitch(String name, String value) {
         return with(
-                ALLOW_OVERLAP,
+                name,
                 switch (value) {
                     case "on" -> true;
                     case "off" -> false;

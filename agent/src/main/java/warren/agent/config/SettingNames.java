@@ -20,7 +20,9 @@ final class SettingNames {
                     "dns-ipv6",
                     "docker-socket",
                     "key-rotation",
-                    "secret-rotation");
+                    "secret-rotation",
+                    "metrics",
+                    "metrics-per-peer");
 
     private static final int MAX_COMPARED = 64;
 

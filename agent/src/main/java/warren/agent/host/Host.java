@@ -14,6 +14,7 @@ import warren.agent.container.Plug;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.TcpConnections;
 import warren.agent.loop.Loop;
@@ -112,4 +113,7 @@ public interface Host extends InstantSource {
 
     /// Checks the tunnel's UDP port in the same way.
     void refuseTakenTunnelPort(int port) throws IOException;
+
+    /// Zero if there is no such link.
+    ByteCounts linkBytes(String name) throws IOException;
 }

@@ -29,6 +29,7 @@ import warren.agent.dns.HostResolvers;
 import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.TcpConnections;
@@ -252,5 +253,10 @@ public final class LinuxHost implements Host {
     @Override
     public List<IpAddress> dnsServers() throws IOException {
         return HostResolvers.ofContainers();
+    }
+
+    @Override
+    public ByteCounts linkBytes(String name) throws IOException {
+        return ByteCounts.ofLink(name);
     }
 }

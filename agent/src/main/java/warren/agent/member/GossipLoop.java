@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.GossipSocket;
 import warren.agent.host.Host;
@@ -20,6 +21,7 @@ import warren.agent.loop.Loop;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
 import warren.cluster.gossip.Unreadable;
 import warren.cluster.join.JoinStep;
@@ -232,6 +234,14 @@ public final class GossipLoop implements KeyPublisher {
     /// See [Gossip#unanswered].
     public Map<NodeId, Long> unanswered() throws IOException {
         return loop.call(() -> gossip.unanswered(host.nanoTime()), PATIENCE);
+    }
+
+    public Map<GossipDrop, Long> drops() throws IOException {
+        return loop.call(
+                () ->
+                        Arrays.stream(GossipDrop.values())
+                                .collect(Collectors.toMap(reason -> reason, gossip::dropped)),
+                PATIENCE);
     }
 
     /// See [Gossip#latencies].

@@ -39,6 +39,7 @@ public final class Names implements AutoCloseable {
     private final GossipLoop gossip;
     private final LiveDirectory directory = new LiveDirectory();
     private final DnsListeners listeners;
+    private final QueryCounter queries;
 
     private volatile LocalNames local = LocalNames.NONE;
     private volatile @Nullable NameTable table;
@@ -49,7 +50,13 @@ public final class Names implements AutoCloseable {
         this.cluster = cluster;
         this.gossip = gossip;
         Zone zone = new Zone(cluster, ipv6, new Random());
-        this.listeners = host.openDns(new Resolver(zone, directory, Resolver.MAX_DELAY));
+        this.queries = new QueryCounter(new Resolver(zone, directory, Resolver.MAX_DELAY));
+        this.listeners = host.openDns(queries);
+    }
+
+    /// The number of DNS queries by result.
+    public Map<String, Long> queries() {
+        return queries.counts();
     }
 
     /// Publishes and serves these containers, whose links have their addresses by now.

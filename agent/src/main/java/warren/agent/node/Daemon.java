@@ -19,6 +19,8 @@ import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.loop.Loop;
+import warren.agent.metrics.MetricsListener;
+import warren.agent.metrics.Scrape;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
@@ -54,6 +56,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     private final NodeFiles files;
     private final Tunnel tunnel;
     private final Footprint footprint;
+    private final MetricsListener metricsListener;
     private final CniPlugin cni = new CniPlugin(() -> running().parts().cni.network());
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -88,12 +91,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.files = files;
         this.tunnel = host.tunnel();
         this.footprint = new Footprint(host, config, files);
+        this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
         this.keeper = host.loop("state", this::keep);
     }
 
     /// Resumes the node if this machine was one, and starts the check of the state directory.
     public void start() {
         tryToResume();
+        serveMetrics();
         if (joined == null && obstacle == null) {
             LOG.log(Level.INFO, "not a node yet, waiting for init or join");
         }
@@ -118,8 +123,17 @@ public final class Daemon implements AgentApi, AutoCloseable {
             node.parts().desk.open(config.joinPort());
             node.parts().pendingDialer.poll();
         }
+        serveMetrics();
         nextLookNanos = host.nanoTime() + KEEP_PERIOD.toNanos();
         return nextLookNanos;
+    }
+
+    private void serveMetrics() {
+        metricsListener.open();
+        JoinedNode node = joined;
+        if (node != null) {
+            node.parts().health.setMetricsProblem(metricsListener.problem());
+        }
     }
 
     private void noteState(@Nullable Finding problem) {
@@ -290,6 +304,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         unanswered = null;
         joinFailure = null;
         stateProblem = null;
+        node.parts().health.setMetricsProblem(metricsListener.problem());
         joined = node;
         if (made.welcome() == null) {
             node.settle();
@@ -369,7 +384,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public Status status() {
         Finding state = stateProblem;
         List<Finding> problems =
-                Stream.concat(Stream.ofNullable(state), Stream.ofNullable(joinFailure)).toList();
+                Stream.of(state, joinFailure, metricsListener.problem())
+                        .flatMap(Stream::ofNullable)
+                        .toList();
         Finding reason = obstacle;
         JoinedNode node = joined;
         if (node != null) {
@@ -378,6 +395,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return reason == null
                 ? Status.uninitialised(List.of()).withFindings(problems)
                 : Status.failed(reason.line()).withFindings(List.of(reason));
+    }
+
+    @Override
+    public byte[] metrics() throws IOException {
+        JoinedNode node = joined;
+        return node != null
+                ? node.parts().metrics.scrape()
+                : new Scrape(false, status().findings()).text();
     }
 
     @Override
@@ -395,6 +420,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+        metricsListener.close();
         JoinedNode node = joined;
         if (node != null) {
             node.close();

@@ -21,6 +21,7 @@ import warren.control.Finding;
 final class NodeHealth {
     private final NodeParts parts;
     private volatile @Nullable Finding stateProblem;
+    private volatile @Nullable Finding metricsProblem;
 
     NodeHealth(NodeParts parts) {
         this.parts = parts;
@@ -28,6 +29,10 @@ final class NodeHealth {
 
     void setStateProblem(@Nullable Finding problem) {
         stateProblem = problem;
+    }
+
+    void setMetricsProblem(@Nullable Finding problem) {
+        metricsProblem = problem;
     }
 
     /// Likely root causes come first.
@@ -64,6 +69,7 @@ final class NodeHealth {
                             "stop any program that uses its port"));
         }
         found.addAll(parts.host.outdatedProcesses());
+        Stream.ofNullable(metricsProblem).forEach(found::add);
         return found;
     }
 

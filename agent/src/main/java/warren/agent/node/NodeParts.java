@@ -74,6 +74,7 @@ final class NodeParts {
     final StatusReport report;
     final Inquiries inquiries;
     final NodeHealth health = new NodeHealth(this);
+    final NodeMetrics metrics = new NodeMetrics(this);
 
     NodeParts(
             Host host,

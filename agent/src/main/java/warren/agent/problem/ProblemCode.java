@@ -29,6 +29,7 @@ public enum ProblemCode {
     GOSSIP_NOT_LISTENING(Impact.TUNNEL),
     JOIN_PORT_BLOCKED(Impact.OTHER),
     JOIN_PORT_IN_USE(Impact.OTHER),
+    METRICS_NOT_LISTENING(Impact.OTHER),
     RELAY_FAILED(Impact.OTHER),
     TUNNEL_PORT_IN_USE(Impact.TUNNEL),
 

@@ -9,6 +9,7 @@ import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
+import warren.tunnel.uapi.TunnelCounters;
 
 /// A tunnel that takes the place of one of another kind, as when the kernel or the setting changed
 /// since the agent last ran. Key, port and peers move along, with the endpoints that they were last
@@ -100,6 +101,11 @@ public final class MovingTunnel implements Tunnel {
                 former.kind(),
                 kind(),
                 state.peers().size());
+    }
+
+    @Override
+    public @Nullable TunnelCounters counters() {
+        return chosen.counters();
     }
 
     @Override

@@ -7,6 +7,7 @@ import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
+import warren.tunnel.uapi.TunnelCounters;
 
 /// A WireGuard device that outlives the agent. Confined to the reconcile loop.
 ///
@@ -70,4 +71,9 @@ public interface Tunnel {
     }
 
     void remove() throws IOException;
+
+    /// Null if the device does not report any. Called on any thread.
+    default @Nullable TunnelCounters counters() {
+        return null;
+    }
 }

@@ -19,6 +19,7 @@ import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
 import warren.tunnel.Standby;
+import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
 
 /// The device of `warren wireguard IFACE`, a process of its own that is started when nobody answers
@@ -140,6 +141,15 @@ public final class UserspaceTunnel implements Tunnel {
         } catch (IOException _) {
             // No socket, or one left by a process that is gone: nobody is there.
             return false;
+        }
+    }
+
+    @Override
+    public @Nullable TunnelCounters counters() {
+        try {
+            return new UapiClient(socket()).counters();
+        } catch (IOException _) { // not running, or an earlier release
+            return null;
         }
     }
 

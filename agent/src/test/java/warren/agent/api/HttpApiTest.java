@@ -274,6 +274,11 @@ class HttpApiTest {
         }
 
         @Override
+        public byte[] metrics() {
+            return new byte[0];
+        }
+
+        @Override
         public Status status() {
             return Status.uninitialised(List.of());
         }

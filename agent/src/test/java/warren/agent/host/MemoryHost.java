@@ -20,6 +20,7 @@ import warren.agent.container.Plug;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
@@ -354,5 +355,10 @@ public final class MemoryHost implements Host {
     @Override
     public List<IpAddress> dnsServers() {
         return List.of();
+    }
+
+    @Override
+    public ByteCounts linkBytes(String name) {
+        return ByteCounts.ZERO;
     }
 }

@@ -3,7 +3,10 @@ package warren.tunnel.device;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +15,11 @@ import warren.net.DeviceState;
 import warren.net.KeyChange;
 import warren.net.PeerState;
 import warren.net.PublicKey;
+import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiLine;
 import warren.tunnel.uapi.UapiTarget;
 import warren.wireguard.Device;
+import warren.wireguard.Drop;
 import warren.wireguard.Outbox;
 import warren.wireguard.Peer;
 
@@ -84,6 +89,15 @@ final class DeviceControl implements UapiTarget {
         this.inner = inner;
         this.sender = sender;
         this.nanoClock = nanoClock;
+    }
+
+    @Override
+    public TunnelCounters counters() {
+        Map<String, Long> drops = new HashMap<>();
+        for (Drop reason : Drop.values()) {
+            drops.put(reason.name().toLowerCase(Locale.ROOT), device.drops().count(reason));
+        }
+        return new TunnelCounters(device.handshakes(), drops);
     }
 
     @Override

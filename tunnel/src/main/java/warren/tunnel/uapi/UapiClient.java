@@ -58,6 +58,16 @@ public final class UapiClient {
         }
     }
 
+    /// @throws IOException as [#get()]; devices without this extension close the connection
+    public TunnelCounters counters() throws IOException {
+        try (UapiOutput out = new UapiOutput();
+                UapiConnection connection = UapiConnection.open(socket, TIMEOUT)) {
+            out.text("counters=1\n\n");
+            connection.write(out.bytes());
+            return TunnelCounters.read(connection.input());
+        }
+    }
+
     private DeviceState exchange(UapiOutput request, String operation) throws IOException {
         try (UapiConnection connection = UapiConnection.open(socket, TIMEOUT);
                 UapiInput answer = new UapiInput(connection.input())) {

@@ -17,6 +17,7 @@ sealed interface UapiRequest {
 
     enum Simple implements UapiRequest {
         GET,
+        COUNTERS,
         /// The end of the connection, or a first line that is not an operation: hang up without an
         /// answer, like `wireguard-go`.
         HANG_UP

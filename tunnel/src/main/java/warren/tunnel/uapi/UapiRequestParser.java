@@ -56,7 +56,10 @@ final class UapiRequestParser implements AutoCloseable {
         if (input.is("rotate=1")) {
             return UapiRotateCodec.read(input);
         }
-        return input.is("get=1") ? get() : Simple.HANG_UP;
+        if (input.is("counters=1")) {
+            return get(Simple.COUNTERS);
+        }
+        return input.is("get=1") ? get(Simple.GET) : Simple.HANG_UP;
     }
 
     @Override
@@ -64,12 +67,12 @@ final class UapiRequestParser implements AutoCloseable {
         input.close();
     }
 
-    private UapiRequest get() throws IOException {
+    private UapiRequest get(Simple request) throws IOException {
         while (true) {
             switch (input.next()) {
                 case LINE -> refuse(Errno.EINVAL);
                 case BLANK -> {
-                    return errno == 0 ? Simple.GET : new Refused(errno, false);
+                    return errno == 0 ? request : new Refused(errno, false);
                 }
                 case END, CUT -> {
                     return Simple.HANG_UP;

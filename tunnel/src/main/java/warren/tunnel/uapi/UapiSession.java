@@ -36,6 +36,7 @@ final class UapiSession {
                             case UapiRequest.Simple simple ->
                                     switch (simple) {
                                         case GET -> get();
+                                        case COUNTERS -> counters();
                                         case HANG_UP -> false;
                                     };
                         };
@@ -70,6 +71,18 @@ final class UapiSession {
             state.destroy();
             out.line(UapiKey.ERRNO, 0);
             out.end();
+            send(out);
+        }
+        return true;
+    }
+
+    private boolean counters() throws IOException {
+        TunnelCounters counters = target.counters();
+        if (counters == null) {
+            return false;
+        }
+        try (UapiOutput out = new UapiOutput()) {
+            counters.write(out);
             send(out);
         }
         return true;

@@ -2,6 +2,7 @@
 package warren.tunnel.uapi;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
@@ -22,5 +23,10 @@ public interface UapiTarget {
     /// @return 0, or a positive error number
     default int rotate(KeyChange change) {
         return Errno.EINVAL;
+    }
+
+    /// Null if the device has none.
+    default @Nullable TunnelCounters counters() {
+        return null;
     }
 }

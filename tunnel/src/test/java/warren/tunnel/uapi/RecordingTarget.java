@@ -23,4 +23,11 @@ final class RecordingTarget implements UapiTarget {
         applied.addAll(lines);
         return errno;
     }
+
+    volatile TunnelCounters counters;
+
+    @Override
+    public TunnelCounters counters() {
+        return counters;
+    }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,13 @@ class UapiServerTest {
     @AfterEach
     void stop() throws IOException {
         server.close();
+    }
+
+    @Test
+    void countersAreOptional() throws IOException {
+        assertThrows(IOException.class, client::counters);
+        target.counters = new TunnelCounters(3, Map.of("bad_mac1", 5_000_000_000L, "no_route", 0L));
+        assertEquals(target.counters, client.counters());
     }
 
     @Test

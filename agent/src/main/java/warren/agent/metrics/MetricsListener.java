@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.metrics;
+
+import io.helidon.webserver.WebServer;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import warren.agent.api.MetricsRoute;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.net.Endpoint;
+
+/// Serves `/metrics`, and nothing else, over TCP. Thread-safe.
+public final class MetricsListener implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(MetricsListener.class.getName());
+
+    private static final int MAX_CONNECTIONS = 32;
+    private static final Duration IDLE = Duration.ofSeconds(10);
+
+    private final @Nullable Endpoint address;
+    private final MetricsRoute.Source source;
+    private @Nullable WebServer server;
+    private volatile @Nullable Finding problem;
+
+    /// @param address null disables the listener
+    public MetricsListener(@Nullable Endpoint address, MetricsRoute.Source source) {
+        this.address = address;
+        this.source = source;
+    }
+
+    /// Starts listening unless it already does. A failure becomes the [#problem].
+    public synchronized void open() {
+        if (address == null || server != null) {
+            return;
+        }
+        try {
+            server = start(address.address().toInetAddress(), address.port());
+            problem = null;
+        } catch (IOException | RuntimeException e) {
+            Finding found =
+                    ProblemCode.METRICS_NOT_LISTENING.of(
+                            "cannot serve metrics on " + address + ": " + e.getMessage(),
+                            "free the port, or change `metrics` in agent.conf and restart the agent");
+            if (!found.equals(problem)) {
+                LOG.log(Level.WARNING, "{0}", found.line());
+            }
+            problem = found;
+        }
+    }
+
+    private WebServer start(InetAddress local, int port) throws IOException {
+        // Gives the system's reason, and keeps retries cheap and quiet.
+        new ServerSocket(port, 1, local).close();
+        WebServer started =
+                WebServer.builder()
+                        .address(local)
+                        .port(port)
+                        .shutdownHook(false)
+                        .maxPayloadSize(0)
+                        .maxTcpConnections(MAX_CONNECTIONS)
+                        .idleConnectionTimeout(IDLE)
+                        .idleConnectionPeriod(IDLE)
+                        .routing(routes -> routes.get("/metrics", new MetricsRoute(source)))
+                        .build()
+                        .start();
+        if (!started.isRunning()) {
+            throw new IOException("the server did not start");
+        }
+        return started;
+    }
+
+    public @Nullable Finding problem() {
+        return problem;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (server != null) {
+            server.stop();
+        }
+    }
+}

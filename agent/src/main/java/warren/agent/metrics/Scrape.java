@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.metrics;
+
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+
+/// The samples of one scrape. Not thread-safe.
+public final class Scrape {
+    private final Map<Metric, Map<Labels, Double>> samples = new EnumMap<>(Metric.class);
+
+    /// Starts with the samples that every agent has.
+    public Scrape(boolean joined, List<Finding> problems) {
+        info(Metric.WARREN_BUILD_INFO, NodeRecord.currentVersion());
+        add(Metric.WARREN_JOINED, joined ? 1 : 0);
+        for (ProblemCode code : ProblemCode.values()) {
+            add(Metric.WARREN_PROBLEMS, 0, code.label());
+        }
+        problems.forEach(problem -> add(Metric.WARREN_PROBLEMS, 1, problem.code()));
+    }
+
+    /// Values with equal labels are summed.
+    public void add(Metric metric, Number value, String... labels) {
+        samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>())
+                .merge(Labels.of(metric.labels, List.of(labels)), value.doubleValue(), Double::sum);
+    }
+
+    public void info(Metric metric, String... labels) {
+        add(metric, 1, labels);
+    }
+
+    /// The Prometheus text format.
+    public byte[] text() throws IOException {
+        List<MetricSnapshot> snapshots = new ArrayList<>();
+        samples.forEach((metric, values) -> snapshots.add(snapshot(metric, values)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(snapshots));
+        return out.toByteArray();
+    }
+
+    private static MetricSnapshot snapshot(Metric metric, Map<Labels, Double> values) {
+        String name = metric.exposedName();
+        var metadata = new MetricMetadata(name.replaceFirst("_(total|info)$", ""), metric.help);
+        if (name.endsWith("_info")) {
+            return new InfoSnapshot(
+                    metadata, values.keySet().stream().map(InfoDataPointSnapshot::new).toList());
+        }
+        var entries = values.entrySet().stream();
+        if (name.endsWith("_total")) {
+            return new CounterSnapshot(
+                    metadata,
+                    entries.map(
+                                    it ->
+                                            new CounterDataPointSnapshot(
+                                                    it.getValue(), it.getKey(), null, 0))
+                            .toList());
+        }
+        return new GaugeSnapshot(
+                metadata,
+                entries.map(it -> new GaugeDataPointSnapshot(it.getValue(), it.getKey(), null))
+                        .toList());
+    }
+}
