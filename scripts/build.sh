@@ -22,6 +22,7 @@ ready_for_tests() {
     has wireguard-go || want_package wireguard-go
     need_docker
     need_cni_plugins
+    need_browser
     want_ipsec_mb
     # Tests call debian-root concurrently, and concurrent installations would collide.
     ! apt_offers mmdebstrap || need_commands mmdebstrap

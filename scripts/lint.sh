@@ -6,7 +6,7 @@
 root=${root:?}
 
 shell_scripts() {
-    find . \( -name target -o -name .git \) -prune -o -type f \( -name '*.sh' -o ! -name '*.*' \) \
+    find . \( -name target -o -name .git -o -name node_modules \) -prune -o -type f \( -name '*.sh' -o ! -name '*.*' \) \
         -exec awk 'FNR == 1 && (FILENAME ~ /\.sh$/ || /^#!.*[\/ ](ba)?sh( |$)/) { print FILENAME }' {} +
 }
 

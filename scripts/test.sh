@@ -60,6 +60,7 @@ test_module() {
 test_project() {
     local modules
     if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
+    if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     set -- -Dspotless.check.skip=true "$@" # the build has checked the format
     mapfile -t modules < <(all_modules)

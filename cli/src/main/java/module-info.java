@@ -4,6 +4,7 @@
 module warren.cli {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
+    requires jdk.httpserver;
     requires warren.control;
     requires warren.agent;
     requires warren.tunnel;

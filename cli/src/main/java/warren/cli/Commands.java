@@ -30,6 +30,7 @@ final class Commands {
                     WhyCommand.VERB,
                     PingCommand.VERB,
                     DoctorCommand.VERB,
+                    WebCommand.VERB,
                     KeyCommand.VERB,
                     SecretCommand.VERB,
                     EndpointCommand.VERB,

@@ -127,6 +127,11 @@ public final class ControlClient {
         return Message.read(Explanation.class, http.post("/v1/why", request.json(), QUICK));
     }
 
+    /// Asks nodes for their paths. Those that do not answer are omitted.
+    public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
+        return Message.readList(MatrixRow.class, http.post("/v1/matrix", request.json(), QUICK));
+    }
+
     public PingReport ping(NodeRequest request) throws IOException {
         return Message.read(PingReport.class, http.post("/v1/ping", request.json(), QUICK));
     }

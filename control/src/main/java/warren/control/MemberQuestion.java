@@ -26,7 +26,9 @@ public record MemberQuestion(Ask ask, String node, @Nullable String target, @Nul
         /// The receiver's [PingReport] of its path to a node.
         PING,
         /// Whether the receiver can connect to the join port of a node: a [Step].
-        KNOCK
+        KNOCK,
+        /// The receiver's [MatrixRow] for the comma-separated node IDs in `target`.
+        PATHS
     }
 
     /// A question to the receiver itself.

@@ -24,7 +24,9 @@ final class Manual {
             for (Path entry : entries) {
                 if (Files.isRegularFile(entry)) {
                     files.add(entry);
-                } else if (Files.isDirectory(entry) && !entry.endsWith("target")) {
+                } else if (Files.isDirectory(entry)
+                        && !entry.endsWith("target")
+                        && !entry.endsWith("node_modules")) {
                     files.addAll(files(entry));
                 }
             }

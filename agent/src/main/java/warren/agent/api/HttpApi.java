@@ -18,6 +18,7 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.MalformedJsonException;
+import warren.control.MatrixRequest;
 import warren.control.Message;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
@@ -80,6 +81,16 @@ public final class HttpApi implements AutoCloseable {
                 .get("/v1/peers", handle(_ -> Message.json(agent.node().peers())))
                 .get("/v1/containers", handle(_ -> Message.json(agent.node().containers())))
                 .post("/v1/why", answer(WhyRequest.class, it -> agent.node().why(it)))
+                .post(
+                        "/v1/matrix",
+                        handle(
+                                body ->
+                                        Message.json(
+                                                agent.node()
+                                                        .matrix(
+                                                                Message.read(
+                                                                        MatrixRequest.class,
+                                                                        body)))))
                 .post("/v1/ping", answer(NodeRequest.class, it -> agent.node().ping(it)))
                 .get("/v1/doctor", answer(agent::doctor))
                 .get("/v1/addresses", answer(() -> agent.node().addresses()))

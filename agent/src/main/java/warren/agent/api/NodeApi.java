@@ -15,6 +15,8 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
@@ -57,6 +59,9 @@ public interface NodeApi {
 
     /// Explains why one place reaches another, or does not.
     Explanation why(WhyRequest request) throws IOException;
+
+    /// Asks nodes for their paths.
+    List<MatrixRow> matrix(MatrixRequest request) throws IOException;
 
     /// Measures the path to a node.
     PingReport ping(NodeRequest request) throws IOException;

@@ -137,6 +137,11 @@ public final class Health {
                 Stream.ofNullable(peer).toList());
     }
 
+    /// The peers that are dead or have stopped answering. Sends nothing.
+    public List<NodeId> silentPeers() {
+        return connections().silent().stream().map(each -> each.member().id()).toList();
+    }
+
     public Suspect suspect(Member peer) {
         return connections().silent().stream()
                 .filter(each -> each.member().id().equals(peer.id()))

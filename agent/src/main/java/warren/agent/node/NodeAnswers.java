@@ -26,6 +26,8 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
@@ -175,6 +177,11 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public Explanation why(WhyRequest request) throws IOException {
         return parts.inquiries.why(request);
+    }
+
+    @Override
+    public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
+        return parts.inquiries.matrix(request);
     }
 
     @Override

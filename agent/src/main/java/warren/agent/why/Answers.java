@@ -37,6 +37,7 @@ final class Answers {
     private final Questioner questioner;
     private final Examiner examiner;
     private final PathPing ping;
+    private final PathMatrix matrix;
 
     Answers(
             Host host,
@@ -44,13 +45,15 @@ final class Answers {
             Lookout lookout,
             Questioner questioner,
             Examiner examiner,
-            PathPing ping) {
+            PathPing ping,
+            PathMatrix matrix) {
         this.host = host;
         this.gossip = gossip;
         this.lookout = lookout;
         this.questioner = questioner;
         this.examiner = examiner;
         this.ping = ping;
+        this.matrix = matrix;
     }
 
     /// @param from vouched for by the tunnel
@@ -76,6 +79,7 @@ final class Answers {
             case WHY -> why(question.node(), Objects.requireNonNullElse(target, ""));
             case SIDE -> about == null ? null : lookout.look(about, addresses(target)).json();
             case PING -> about == null ? null : ping.ping(name(), about, null).json();
+            case PATHS -> matrix.answer(Objects.requireNonNullElse(target, "")).json();
             case KNOCK -> about == null ? null : knock(about).json();
         };
     }

@@ -21,6 +21,8 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.control.Explanation;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
@@ -65,6 +67,7 @@ public final class Inquiries implements AutoCloseable {
     private final Places places;
     private final Examiner examiner;
     private final PathPing ping;
+    private final PathMatrix matrix;
     private final Answers answers;
     private final Doctor doctor;
     private final Health health;
@@ -89,7 +92,8 @@ public final class Inquiries implements AutoCloseable {
         this.health = new Health(host, gossip, reconciler::contacts, parts.local, tester::testAll);
         this.examiner = new Examiner(parts, lookout, places, questioner, tester, health);
         this.ping = new PathPing(host, reconciler, questioner, examiner);
-        this.answers = new Answers(host, gossip, lookout, questioner, examiner, ping);
+        this.matrix = new PathMatrix(parts, questioner, health);
+        this.answers = new Answers(host, gossip, lookout, questioner, examiner, ping, matrix);
         this.doctor = new Doctor(parts, questioner, health);
     }
 
@@ -134,6 +138,10 @@ public final class Inquiries implements AutoCloseable {
         Explanation here = examiner.examine(null, node.id().toString());
         String verdict = "cannot ask " + node.record().name() + ": " + here.verdict();
         return new Explanation(false, verdict, here.steps(), here.findings());
+    }
+
+    public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
+        return matrix.collect(request);
     }
 
     /// Measures the path to a node, or to a container there.

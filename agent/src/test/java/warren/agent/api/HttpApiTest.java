@@ -37,6 +37,8 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
 import warren.control.LeaveRequest;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
@@ -87,6 +89,8 @@ class HttpApiTest {
         assertEquals(1, client.addresses().claimed());
         assertEquals(node.why(new WhyRequest("a", "b")), client.why(new WhyRequest("a", "b")));
         assertEquals(node.ping(new NodeRequest("b")), client.ping(new NodeRequest("b")));
+        assertEquals(
+                "a", client.matrix(new MatrixRequest(List.of("a"), List.of())).getFirst().id());
         assertEquals(node.doctor(), client.doctor());
         assertEquals(
                 new Attachment("c1", "10.100.0.3", "169.254.1.1", 1420),
@@ -300,6 +304,11 @@ class HttpApiTest {
         public Explanation why(WhyRequest request) {
             String verdict = request.from() + " to " + request.to();
             return new Explanation(false, verdict, List.of(Step.bad("a", "route", "none")));
+        }
+
+        @Override
+        public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
+            return List.of(new MatrixRow(request.rows().getFirst(), List.of(), List.of()));
         }
 
         @Override

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +22,8 @@ import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.LeaveRequest;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.Status;
@@ -57,6 +60,27 @@ class InquiriesTest {
 
     private static Explanation why(Agents.Agent agent, String from, String to) throws IOException {
         return agent.daemon().node().why(new WhyRequest(from, to));
+    }
+
+    @Test
+    void matrixShowsAFaultBetweenOtherNodes() throws IOException {
+        String idA = a.daemon().status().node().id();
+        String idB = b.daemon().status().node().id();
+        MatrixRequest request = new MatrixRequest(List.of(idA, "unknown"), List.of(idB));
+        List<MatrixRow> rows = c.daemon().node().matrix(request);
+        assertEquals(List.of(idA), rows.stream().map(MatrixRow::id).toList());
+        assertEquals(
+                List.of(idB), rows.getFirst().cells().stream().map(MatrixRow.Cell::id).toList());
+        assertFalse(rows.getFirst().cells().getFirst().down());
+
+        agents.network()
+                .connect((from, to) -> !Set.of(a.host(), b.host()).equals(Set.of(from, to)));
+        agents.pass(Duration.ofSeconds(30));
+        assertTrue(c.daemon().node().matrix(request).getFirst().cells().getFirst().down());
+        assertEquals(List.of(), b.daemon().node().matrix(request));
+
+        MatrixRequest tooLarge = new MatrixRequest(Collections.nCopies(17, idA), List.of());
+        assertThrows(RefusedException.class, () -> c.daemon().node().matrix(tooLarge));
     }
 
     @Test

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import warren.cli.web.WebServer;
+import warren.control.ControlClient;
+import warren.control.NodeStatus;
+
+/// `warren web`: serves the cluster page until interrupted.
+final class WebCommand {
+    private static final int DEFAULT_PORT = 9587;
+    private static final Option PORT =
+            Option.valued(
+                    "--port",
+                    "PORT",
+                    "TCP port on 127.0.0.1; 0 picks a free one (default: " + DEFAULT_PORT + ")");
+
+    static final Verb VERB =
+            new Verb(
+                    "web",
+                    "serve a live, read-only view of the cluster for a browser",
+                    List.of(),
+                    List.of(PORT),
+                    WebCommand::run);
+
+    private WebCommand() {}
+
+    private static int run(Words words, Console console) throws IOException, UsageException {
+        int port = words.number(PORT, DEFAULT_PORT, 0, 65535);
+        ControlClient agent = console.client();
+        NodeStatus node = agent.status().node();
+        if (node == null) {
+            throw new IOException("this node is not in a cluster; see `warren status`");
+        }
+        try (WebServer server = new WebServer(agent, node, port)) {
+            console.out().println(server.url());
+            console.out().flush();
+            console.err()
+                    .printf(
+                            "Open this URL in a browser. Ctrl-C stops the server.%n"
+                                    + "From another machine, first run: ssh -N -L %1$d:127.0.0.1:%1$d THIS_HOST%n",
+                            server.port());
+            new CountDownLatch(1).await();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return Exit.DONE;
+    }
+}

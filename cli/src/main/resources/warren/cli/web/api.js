@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Calls to the server. docs/api.md describes the objects.
+
+/**
+ * @typedef {{code: string, cause: string, remedy: string, command?: ?string, node?: ?string}} Finding
+ * @typedef {{id: string, name: string, version: ?string, blocks: string[]}} Identity
+ * @typedef {Identity & {endpoints: string[]}} LocalNode
+ * @typedef {Identity & {state: string, endpoint: ?string, problems: string[]}} Member
+ * @typedef {{node: ?LocalNode, findings: Finding[]}} Status
+ * @typedef {{name: string, node: string, nodeId: string, network: string, address: string, state: string}} Container
+ * @typedef {{id: string, path: string, down: boolean, micros: ?number}} Cell
+ * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
+ * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
+ * @typedef {{good: boolean, verdict: string, steps: Step[]}} Explanation
+ * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], matrix: Row[], why: Explanation}} Routes
+ */
+
+const POLL_MILLIS = 3000;
+const TIMEOUT_MILLIS = 25000;
+
+/**
+ * @template {keyof Routes} R
+ * @param {R} route
+ * @param {string[][]} query
+ * @returns {Promise<Routes[R]>}
+ */
+export async function get(route, query = []) {
+  const url = `api/${route}?${new URLSearchParams(query)}`;
+  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) }).catch(() => {
+    throw new Error('`warren web` does not answer; check that it and any SSH tunnel are running');
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+/** @param {unknown} error */
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/**
+ * Repeats a task while the tab is visible. Runs never overlap.
+ * @param {() => Promise<void>} task
+ * @returns {() => void} requests an early run
+ */
+export function poll(task) {
+  let timer = 0;
+  let running = false;
+  let requested = false;
+  async function run() {
+    clearTimeout(timer);
+    requested = running;
+    if (running || document.hidden) return;
+    running = true;
+    try {
+      await task();
+    } finally {
+      running = false;
+      timer = setTimeout(run, requested ? 0 : POLL_MILLIS);
+    }
+  }
+  document.addEventListener('visibilitychange', run);
+  timer = setTimeout(run);
+  return run;
+}

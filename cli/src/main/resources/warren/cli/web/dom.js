@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds and updates elements. Strings always become text nodes.
+
+/** @param {string} id */
+export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+/**
+ * @param {string} tag
+ * @param {Record<string, string | number | boolean>} attributes
+ * @param {(Node | string)[]} children
+ */
+export function element(tag, attributes = {}, ...children) {
+  const result = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) result.setAttribute(name, String(value));
+  result.append(...children);
+  return result;
+}
+
+/**
+ * Shows the `quoted` parts of a message as code.
+ * @param {string} message
+ */
+export const prose = (message) => message.split('`').map((part, i) => (i % 2 ? element('code', {}, part) : part));
+
+/**
+ * Changes only what differs, so that a refresh keeps the focus and the text selection.
+ * @param {Element} parent
+ * @param {(Node | string)[]} children
+ */
+export function update(parent, children) {
+  children.forEach((child, i) => {
+    const next = typeof child === 'string' ? new Text(child) : child;
+    const old = parent.childNodes[i];
+    if (!old) {
+      parent.append(next);
+    } else if (old instanceof Element && next instanceof Element && old.tagName === next.tagName) {
+      for (const name of old.getAttributeNames()) if (!next.hasAttribute(name)) old.removeAttribute(name);
+      for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+      update(old, [...next.childNodes]);
+    } else if (!old.isEqualNode(next)) {
+      old.replaceWith(next);
+    }
+  });
+  while (parent.childNodes.length > children.length) parent.lastChild?.remove();
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tables of nodes and containers.
+/** @import {Container, Identity, Member} from './api.js' */
+/** @import {Pager} from './pager.js' */
+import { byId, element, update } from './dom.js';
+import { pathAttributes } from './why.js';
+
+/** @param {string} state */
+function badge(state) {
+  if (state === 'alive' || state === 'running') return element('span', { class: 'good' }, `✓ ${state}`);
+  if (state === 'dead' || state === 'unhealthy') return element('span', { class: 'bad' }, `✕ ${state}`);
+  return element('span', { class: 'muted' }, `? ${state}`);
+}
+
+/**
+ * @param {Pager} pager
+ * @param {string[]} headings
+ * @param {(Node | string)[][]} rows
+ */
+function renderTable(pager, headings, rows) {
+  const table = element('table', { 'aria-label': pager.name },
+    element('thead', {}, element('tr', {}, ...headings.map((text) => element('th', { scope: 'col' }, text)))),
+    element('tbody', {}, ...rows.map((row) => element('tr', {}, ...row.map((value) => element('td', {}, value))))));
+  update(byId(pager.name), rows.length ? [table, pager.controls()] : [`No ${pager.name} found.`]);
+}
+
+/**
+ * @param {Member[]} nodes
+ * @param {Pager} pager
+ * @param {Identity} local
+ */
+export function renderNodes(nodes, pager, local) {
+  renderTable(pager, ['Name', 'State', 'Endpoint', 'Address blocks', 'Version'], pager.slice(nodes).map((node) => [
+    element('button', pathAttributes(local, node), node.name),
+    badge(node.state), (node.state !== 'dead' && node.endpoint) || '–', node.blocks.join(' ') || '–', node.version ?? 'unknown',
+  ]));
+}
+
+/**
+ * @param {Container[]} containers
+ * @param {Pager} pager
+ */
+export function renderContainers(containers, pager) {
+  renderTable(pager, ['Name', 'Node', 'Network', 'Address', 'State'], pager.slice(containers)
+    .map((it) => [element('strong', {}, it.name || '–'), it.node, it.network, it.address, badge(it.state)]));
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects polling, input and rendering.
+import { get, messageOf, poll } from './api.js';
+import { Cluster } from './cluster.js';
+import { byId, prose, update } from './dom.js';
+import { renderContainers, renderNodes } from './lists.js';
+import { renderMatrix } from './matrix.js';
+import { Pager } from './pager.js';
+import { renderProblems } from './problems.js';
+import { diagnose } from './why.js';
+
+const cluster = new Cluster();
+const search = /** @type {HTMLInputElement} */ (byId('search'));
+const pagers = {
+  rows: new Pager('rows', 12),
+  columns: new Pager('columns', 12),
+  nodes: new Pager('nodes', 25),
+  containers: new Pager('containers', 25),
+};
+/** @type {Map<unknown, string>} */
+const errors = new Map();
+/** @type {string[][]} */
+let matrixQuery = [];
+
+/** @type {(number: number, noun: string) => string} */
+const count = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
+
+function render() {
+  const [error] = errors.values();
+  update(byId('error'), error ? prose(`✕ This page is out of date: ${error}`) : []);
+  if (!cluster.local) return;
+  const members = cluster.members();
+  const alive = members.filter((node) => node.state === 'alive').length;
+  update(byId('summary'), [
+    `${alive} of ${count(members.length, 'node')} alive · ${count(cluster.containers.length, 'container')} · seen from ${cluster.local.name}`,
+  ]);
+  const { nodes, containers } = cluster.search(search.value);
+  const rows = pagers.rows.slice(nodes);
+  const columns = pagers.columns.slice(nodes.length === 1 ? members : nodes);
+  renderProblems(cluster, members);
+  renderMatrix(rows, columns, cluster.rows, [pagers.rows.controls(), pagers.columns.controls()]);
+  renderNodes(nodes, pagers.nodes, cluster.local);
+  renderContainers(containers, pagers.containers);
+
+  const previous = matrixQuery;
+  matrixQuery = [...rows.map(({ id }) => ['row', id]), ...columns.map(({ id }) => ['column', id])];
+  if (String(previous) !== String(matrixQuery)) refreshMatrix();
+}
+
+/**
+ * Sources are polled separately, so that a slow one delays no other.
+ * @param {() => Promise<void>} load
+ */
+function watch(load) {
+  return poll(async () => {
+    await load().then(() => errors.delete(load), (error) => errors.set(load, messageOf(error)));
+    render();
+  });
+}
+
+watch(async () => {
+  const [local, peers] = await Promise.all([cluster.local ?? get('node'), get('peers')]);
+  cluster.local ??= local;
+  cluster.peers = peers;
+});
+watch(async () => {
+  const status = await get('status');
+  cluster.findings = status.findings;
+  if (cluster.local && status.node) cluster.local = status.node;
+});
+watch(async () => {
+  cluster.containers = await get('containers');
+});
+const refreshMatrix = watch(async () => {
+  const rows = matrixQuery.length ? await get('matrix', matrixQuery) : [];
+  cluster.rows = new Map(rows.map((row) => [row.id, row]));
+});
+
+search.addEventListener('input', () => {
+  for (const pager of Object.values(pagers)) pager.page = 0;
+  render();
+});
+
+document.addEventListener('keydown', (event) => {
+  if (event.key !== '/' || event.target === search) return;
+  event.preventDefault();
+  search.focus();
+});
+
+document.addEventListener('click', ({ target }) => {
+  const data = target instanceof Element ? target.closest('button')?.dataset : undefined;
+  if (!data) return;
+  const pager = Object.values(pagers).find(({ name }) => name === data.pager);
+  if (pager) pager.page += Number(data.step);
+  else diagnose(data);
+  render();
+});

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One node's paths to some of its peers, and the problems that its local checks found.
+public record MatrixRow(String id, List<Cell> cells, List<Finding> findings) implements Message {
+    /// A row travels in one datagram.
+    private static final int MAX_FINDINGS = 4;
+
+    public MatrixRow {
+        cells = cells.stream().limit(MatrixRequest.MAX_NODES).toList();
+        findings = findings.stream().limit(MAX_FINDINGS).toList();
+    }
+
+    /// @param id the peer's ID
+    /// @param path as in [PeerStatus]; `none` on an idle pair
+    /// @param down whether the peer is dead or has stopped answering
+    /// @param micros the gossip round-trip time; null if not measured
+    public record Cell(String id, String path, boolean down, @Nullable Long micros) {
+        public Cell {
+            id = Printable.of(id);
+            path = Printable.of(path);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import warren.lab.Await;
+import warren.lab.Command;
+import warren.lab.Machine;
+import warren.lab.Running;
+import warren.lab.WarrenNode;
+
+/// Runs `warren web` on a node, and browser scripts from `src/test/js` in its network namespace.
+final class WebPage implements AutoCloseable {
+    private final Machine machine;
+    private final Running server;
+
+    WebPage(WarrenNode node) {
+        machine = node.machine();
+        server =
+                machine.start(
+                        machine.file("/run/web-" + System.nanoTime() + ".log"),
+                        Dist.launcher(),
+                        "web",
+                        "--port",
+                        "0");
+        server.await(
+                "the URL is printed", Await.PATIENCE, () -> server.output().contains("Ctrl-C"));
+    }
+
+    String url() {
+        return server.output()
+                .lines()
+                .filter(line -> line.startsWith("http:"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Passes the URL and `arguments` to a script, which must succeed, and returns its output.
+    String run(String script, String... arguments) {
+        Path file =
+                Path.of(
+                        System.getProperty("warren.dist"),
+                        "../../../systemtest/src/test/js",
+                        script + ".js");
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--net=" + machine.network(),
+                                "node",
+                                file.normalize().toString(),
+                                url()));
+        line.addAll(List.of(arguments));
+        return Command.run(line, "", Await.PATIENCE).orFail().out().strip();
+    }
+
+    @Override
+    public void close() {
+        server.signal("TERM");
+    }
+}
