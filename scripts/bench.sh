@@ -5,12 +5,15 @@
 
 root=${root:?}
 
-# bench_nodes nodes|member [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|member|monitoring [COUNT]: the benchmarks that are system tests. They print their tables as they go.
 bench_nodes() {
     local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
     if [[ $1 == nodes ]]; then
         say "$count nodes: about $((count / 4 + 6)) minutes, and $((count / 5 + 1)) GB of memory"
         test=(-Dtest=ManyNodesTest -Dwarren.nodes="$count" -Dwarren.cut=120 -Dwarren.watch=100)
+    elif [[ $1 == monitoring ]]; then
+        need_browser
+        test[0]=-Dtest=MonitoringBenchmark
     fi
     maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
@@ -24,13 +27,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile) ;;
-        nodes | member)
+        nodes | member | monitoring)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes or member)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member or monitoring)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -46,7 +46,7 @@ final class IdleMember {
         }
     }
 
-    private static void addMembers(Path file) throws IOException {
+    static void addMembers(Path file) throws IOException {
         StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
         Random random = new Random(1);

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Prometheus alert rules for Warren. WarrenAgentDown expects the scrape job to be named "warren".
+groups:
+  - name: warren
+    rules:
+      - alert: WarrenAgentDown
+        expr: up{job="warren"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}. Run `systemctl status warren` there."
+
+      - alert: WarrenNotJoined
+        expr: warren_joined == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not in a cluster. Run `warren status` there."
+
+      - alert: WarrenNodeIsolated
+        expr: warren_members{state="dead"} > 0 and ignoring (state) warren_members{state="alive"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reaches no other node. Run `warren doctor` there."
+
+      # Every node reports a failed peer, so the next two rules alert for the whole cluster.
+      - alert: WarrenMembersDead
+        expr: max by (cluster) (warren_members{state="dead"} * on (job, instance) group_left (cluster) warren_node_info) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has dead members. Run `warren peers`."
+
+      - alert: WarrenPeerProblem
+        expr: max by (cluster, code) (warren_problems{code=~"peer-agent-down|peer-unreachable"} * on (job, instance) group_left (cluster) warren_node_info) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Nodes of cluster {{ $labels.cluster }} report {{ $labels.code }}. Run `warren web` to see which."
+
+      - alert: WarrenProblem
+        expr: warren_problems{code!~"peer-agent-down|peer-unreachable", code!~"duplicate-name|evicted-node-running|join-failed|key-rotation-overdue|migration-pending|outdated-process|trust-mismatch"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there for the remedy."
+
+      - alert: WarrenAdvisory
+        expr: warren_problems{code=~"duplicate-name|evicted-node-running|join-failed|key-rotation-overdue|migration-pending|outdated-process|trust-mismatch"} > 0
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there for the remedy."
+
+      - alert: WarrenAddressesLow
+        expr: max by (cluster) (warren_network_addresses_claimed / warren_network_addresses * on (job, instance) group_left (cluster) warren_node_info) > 0.9
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Nodes of cluster {{ $labels.cluster }} have claimed {{ $value | humanizePercentage }} of its addresses."
+
+      - alert: WarrenTunnelDrops
+        expr: rate(warren_tunnel_dropped_packets_total[5m]) > 100
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The tunnel of {{ $labels.instance }} drops {{ $value | humanize }} packets per second ({{ $labels.reason }})."
