@@ -22,7 +22,7 @@ public interface AgentApi {
     Status status() throws IOException;
 
     /// In the Prometheus text format.
-    byte[] metrics() throws IOException;
+    MetricsRoute.Body metrics() throws IOException;
 
     /// Checks this machine, whether or not it is a node.
     default Explanation doctor() throws IOException {

@@ -12,19 +12,20 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import warren.agent.api.MetricsRoute;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 
 /// The samples of one scrape. Not thread-safe.
-public final class Scrape {
+public final class Scrape implements MetricsRoute.Body {
     private final Map<Metric, Map<Labels, Double>> samples = new EnumMap<>(Metric.class);
 
     /// Starts with the samples that every agent has.
@@ -47,13 +48,11 @@ public final class Scrape {
         add(metric, 1, labels);
     }
 
-    /// The Prometheus text format.
-    public byte[] text() throws IOException {
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
         List<MetricSnapshot> snapshots = new ArrayList<>();
         samples.forEach((metric, values) -> snapshots.add(snapshot(metric, values)));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(snapshots));
-        return out.toByteArray();
     }
 
     private static MetricSnapshot snapshot(Metric metric, Map<Labels, Double> values) {

@@ -398,11 +398,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     @Override
-    public byte[] metrics() throws IOException {
+    public Scrape metrics() throws IOException {
         JoinedNode node = joined;
         return node != null
                 ? node.parts().metrics.scrape()
-                : new Scrape(false, status().findings()).text();
+                : new Scrape(false, status().findings());
     }
 
     @Override

@@ -30,7 +30,7 @@ final class NodeMetrics {
         this.parts = parts;
     }
 
-    synchronized byte[] scrape() throws IOException {
+    synchronized Scrape scrape() throws IOException {
         Scrape scrape =
                 new Scrape(true, parts.inquiries.health().assessWithoutWaiting().findings());
         AddressReport addresses =
@@ -62,7 +62,7 @@ final class NodeMetrics {
             others.addEach(
                     scrape, parts.host.tunnel().interfaceName(), addresses, parts.host.instant());
         }
-        return scrape.text();
+        return scrape;
     }
 
     private void addNode(Scrape scrape) {

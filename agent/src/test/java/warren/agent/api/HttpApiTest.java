@@ -278,8 +278,8 @@ class HttpApiTest {
         }
 
         @Override
-        public byte[] metrics() {
-            return new byte[0];
+        public MetricsRoute.Body metrics() {
+            return _ -> {};
         }
 
         @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -100,7 +101,11 @@ class NodeMetricsTest {
         agents.pass(Duration.ofSeconds(5));
         assertEquals(List.of(), problems());
         a.daemon().leave(new LeaveRequest(true)); // simulated loops serve only this thread
-        assertTrue(request(port, "GET /metrics").contains("\nwarren_joined 0.0"));
+        String response = request(port, "GET /metrics");
+        assertTrue(response.contains("\nwarren_joined 0.0"), response);
+        assertTrue(
+                response.endsWith("\r\n0\r\n\r\n") || response.contains("Content-Length"),
+                response);
         for (String other : List.of("GET /v1/token", "GET /v1/status", "POST /v1/leave", "GET /")) {
             assertTrue(request(port, other).startsWith("HTTP/1.1 404"), other);
         }
@@ -133,6 +138,8 @@ class NodeMetricsTest {
     }
 
     private String scrape() throws IOException {
-        return new String(a.daemon().metrics(), StandardCharsets.UTF_8);
+        var out = new ByteArrayOutputStream();
+        a.daemon().metrics().writeTo(out);
+        return out.toString(StandardCharsets.UTF_8);
     }
 }
