@@ -15,8 +15,8 @@ import warren.lab.Lan;
 import warren.lab.ProcessCost;
 import warren.lab.WarrenNode;
 
-/// `./dev bench monitoring`: the cost of metrics and `warren web`. Two agents run side by side,
-/// each with the silent members of [IdleMember]. Only one has metrics enabled.
+/// `./dev bench monitoring`: the cost of metrics and `warren web`. Three agents run side by side,
+/// each with the silent members of [IdleMember]. They differ only in their metrics settings.
 @Tag("root")
 final class MonitoringBenchmark {
     private static final String LISTENER = "127.0.0.1:9586";
@@ -29,20 +29,26 @@ final class MonitoringBenchmark {
     @Test
     void costs() throws IOException, InterruptedException {
         try (Lan one = new Lan();
-                Lan other = new Lan()) {
+                Lan two = new Lan();
+                Lan three = new Lan()) {
             WarrenNode off = prepare(one, "");
-            WarrenNode on = prepare(other, "metrics = " + LISTENER + "\n");
-            off.startAgent();
-            on.startAgent();
+            WarrenNode on = prepare(two, "metrics = " + LISTENER + "\n");
+            WarrenNode summary =
+                    prepare(three, "metrics = " + LISTENER + "\nmetrics-per-peer = off\n");
+            List<WarrenNode> nodes = List.of(off, on, summary);
+            nodes.forEach(WarrenNode::launchAgent);
+            nodes.forEach(node -> node.await("it has peers", agent -> !agent.peers().isEmpty()));
             for (int round = 0; round < SCRAPES; round++) {
                 for (int second = 0; second < SCRAPE_INTERVAL_SECONDS; second++) {
                     Thread.sleep(Duration.ofSeconds(1));
                     // Until then, the agents still hold memory from their start.
                     if (round >= SCRAPES * 2 / 3) {
-                        sampleMemory(off, on);
+                        sampleMemory(off, on, summary);
                     }
                 }
-                scrape(on, round == 0 ? "First scrape, ms" : "Later scrapes, ms");
+                String row = round == 0 ? "First scrape" : "Later scrapes";
+                scrape(on, row);
+                scrape(summary, row + ", per-peer off");
             }
             loadPage(on);
         } finally {
@@ -67,17 +73,16 @@ final class MonitoringBenchmark {
                                 "LC_ALL=C curl -fsS --noproxy '*' --compressed -o /run/metrics -w '%{time_total}' "
                                         + LISTENER
                                         + "/metrics");
-        add(row, Double.parseDouble(seconds) * 1000);
+        add(row + ", ms", Double.parseDouble(seconds) * 1000);
         List<String> lines = Files.readAllLines(node.machine().file("/run/metrics"));
-        add("Series", lines.stream().filter(line -> !line.startsWith("#")).count());
+        add(row + ", series", lines.stream().filter(line -> !line.startsWith("#")).count());
     }
 
-    private void sampleMemory(WarrenNode off, WarrenNode on) {
+    private void sampleMemory(WarrenNode off, WarrenNode on, WarrenNode summary) {
         double without = residentMebibytes(off);
-        double with = residentMebibytes(on);
         add("RSS, metrics off, MiB", without);
-        add("RSS, scraped, MiB", with);
-        add("RSS growth, MiB", with - without);
+        add("RSS growth, MiB", residentMebibytes(on) - without);
+        add("RSS growth, per-peer off, MiB", residentMebibytes(summary) - without);
     }
 
     private static double residentMebibytes(WarrenNode node) {
@@ -102,7 +107,7 @@ final class MonitoringBenchmark {
         List<Double> sorted = values.stream().sorted().toList();
         System.out.printf(
                 Locale.ROOT,
-                "%-24s median %7.1f (%.1f to %.1f)%n",
+                "%-36s median %7.1f (%.1f to %.1f)%n",
                 row,
                 sorted.get(sorted.size() / 2),
                 sorted.getFirst(),
