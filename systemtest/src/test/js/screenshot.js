@@ -7,6 +7,7 @@ await withPage(async (page) => {
   await page.getByLabel('office to store-12: relayed').waitFor();
   await page.getByLabel('app-1 to db-1: VXLAN').waitFor();
   await page.locator('#nodes').getByText('dead').waitFor();
+  await page.waitForTimeout(25_000); // starting the nodes and the browser on one machine inflates the latencies
   await page.getByLabel('db-1 to backup: down').click();
   await page.locator('.verdict').waitFor();
   await page.locator('#problems .down:only-child').waitFor();
