@@ -57,7 +57,7 @@ final class StatusTest {
                                 + " priority 0; }; add rule inet shut inbound udp dport 51820 drop'");
         String token = a.warren("token").orFail().out();
         Command.Result join = c.warrenReading(token, "join", "-", "--name", "c").orFail();
-        assertTrue(join.err().contains(" answered since"), join::toString);
+        assertTrue(join.err().contains("this host's own firewall drops"), join::toString);
         assertTrue(
                 c.warren("status").out().lines().findFirst().orElse("").startsWith("0 of 2 peers"));
         c.machine().sh("nft delete table inet shut");

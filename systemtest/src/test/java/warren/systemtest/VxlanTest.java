@@ -217,6 +217,9 @@ final class VxlanTest {
                 .sh(
                         "ip link add other type vxlan id 4242 dstport 4789 remote 10.9.0.9;"
                                 + " ip addr add 172.31.0.1/24 dev other; ip link set other up");
+        Await.until(
+                "the ruleset, whose counters restart, covers the new link",
+                () -> a.machine().sh("nft list table inet warren").contains("\"other\""));
         long dropped = count(DROPPED);
         long arrived = count(ARRIVED);
         stranger.run("ping", "-c3", "-i0.2", "-W0.2", CA);

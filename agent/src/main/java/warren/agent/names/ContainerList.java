@@ -63,7 +63,7 @@ final class ContainerList {
             byAddress.forEach(
                     (address, names) -> {
                         if (peer.id().equals(ownership.owner(address))
-                                && !isNodeItself(peer.record(), address, names)) {
+                                && !isNodeItself(peer.record(), names)) {
                             all.add(remote(peer, address, names));
                         }
                     });
@@ -75,14 +75,9 @@ final class ContainerList {
         return all;
     }
 
-    /// A container may have its node's name, but the node takes the first usable address of a
-    /// block.
-    private boolean isNodeItself(NodeRecord node, IpAddress address, List<String> names) {
-        return names.equals(List.of(NamedAddress.ofTitle(node.name())))
-                && cluster.network().around(address).isCommon()
-                && (address.low() == cluster.network().prefix().address().low() + 1
-                        || node.content().claims().stream()
-                                .anyMatch(claim -> claim.prefix().address().equals(address)));
+    /// A container with its node's name has a second one: see [NameEncoding#NOT_THE_NODE].
+    private static boolean isNodeItself(NodeRecord node, List<String> names) {
+        return names.equals(List.of(NamedAddress.ofTitle(node.name())));
     }
 
     private ClusterContainer remote(Member peer, IpAddress address, List<String> names) {

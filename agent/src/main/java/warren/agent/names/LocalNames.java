@@ -45,7 +45,13 @@ record LocalNames(
         for (Container container : attached) {
             byAddress.put(container.address(), container);
             if (!container.isUnnamed()) {
-                names.addAll(NameEncoding.encode(container));
+                List<NamedAddress> encoded = NameEncoding.encode(container);
+                names.addAll(encoded);
+                if (self != null
+                        && encoded.size() == 1
+                        && encoded.getFirst().name().equals(self.name())) {
+                    names.add(new NamedAddress(NameEncoding.NOT_THE_NODE, container.address()));
+                }
                 continue;
             }
             long since = unnamedSince.getOrDefault(container.name(), nowNanos);

@@ -28,6 +28,9 @@ final class NameEncoding {
     static final String STARTING = "starting" + RESERVED;
 
     static final String UNHEALTHY = "unhealthy" + RESERVED;
+    /// Marks a container whose only name is that of its node.
+    static final String NOT_THE_NODE = "container" + RESERVED;
+
     private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
     /// The greatest is usually the container's own name, which then needs no marker.

@@ -230,9 +230,9 @@ final class Examiner {
                                 + there
                                 + " as "
                                 + peer.state().name().toLowerCase(Locale.ROOT)),
-                Step.good(here, "endpoints", answering(peer)),
+                answering(here, peer),
                 age == null
-                        ? Step.unknown(here, "handshake", "no handshake yet with " + there)
+                        ? Step.unknown(here, "handshake", "no session with " + there)
                         : Step.good(
                                 here,
                                 "handshake",
@@ -240,14 +240,18 @@ final class Examiner {
     }
 
     /// Where the peer was asked, and what came of it.
-    private String answering(Member peer) {
+    private Step answering(String here, Member peer) {
         PathNews.Path path = parts.reconciler().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
         return answering.isEmpty()
-                ? "nothing has answered yet at " + peer.record().content().endpoints()
-                : answering.stream()
-                        .map(Endpoint::toString)
-                        .collect(Collectors.joining(", ", "answers came from ", ""));
+                ? Step.unknown(
+                        here, "endpoints", "no reply from " + peer.record().content().endpoints())
+                : Step.good(
+                        here,
+                        "endpoints",
+                        answering.stream()
+                                .map(Endpoint::toString)
+                                .collect(Collectors.joining(", ", "answers came from ", "")));
     }
 
     /// The peer as `warren peers` shows it.
