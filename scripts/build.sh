@@ -22,7 +22,7 @@ ready_for_tests() {
     has wireguard-go || want_package wireguard-go
     need_docker
     need_cni_plugins
-    need_browser
+    (need_browser) || echo "warren: the browser tests will fail, but the others can run" >&2
     want_ipsec_mb
     # Tests call debian-root concurrently, and concurrent installations would collide.
     ! apt_offers mmdebstrap || need_commands mmdebstrap

@@ -10,7 +10,7 @@ need_node_modules() {
     need_commands npm cmp
     local installed=$root/node_modules/.installed-lock
     cmp -s "$root/package-lock.json" "$installed" && return
-    (cd "$root" && npm ci --include=dev --ignore-scripts --no-audit --no-fund >&2) || die "npm ci failed"
+    (cd "$root" && npm ci --include=dev --ignore-scripts --no-audit --no-fund >&2) || die "npm ci failed; it needs Node.js 18.18 or later"
     cp "$root/package-lock.json" "$installed"
 }
 

@@ -8,8 +8,7 @@ export const [url, ...args] = process.argv.slice(2);
 
 /** Runs a scenario. Script errors, CSP violations and requests to other places fail it. */
 export async function withPage(scenario, options = {}) {
-  const executablePath = process.env.WARREN_CHROMIUM
-    ?? execSync('command -v chromium || command -v chromium-browser', { encoding: 'utf8' }).trim();
+  const executablePath = process.env.WARREN_CHROMIUM || execSync('command -v chromium || command -v chromium-browser', { encoding: 'utf8' }).trim();
   const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-lcd-text'] });
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, locale: 'en-GB', ...options });
   const errors = [];

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.module.ModuleReader;
 import java.lang.module.ResolvedModule;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -26,10 +33,22 @@ final class AgentTraining {
                     () -> {
                         Training.run(config.socket(), "status");
                         Training.run(config.socket(), "token");
+                        scrape(config.socket());
                     });
             loadOurs();
         } finally {
             delete(directory);
+        }
+    }
+
+    private static void scrape(Path socket) {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            channel.write(
+                    US_ASCII.encode(
+                            "GET /metrics HTTP/1.1\r\nHost: warren\r\nConnection: close\r\n\r\n"));
+            Channels.newInputStream(channel).transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -32,17 +31,15 @@ record Connections(PeerCount count, List<Suspect> silent) {
         for (Member member : members) {
             PeerWatch.Contact contact = contacts.get(member.id());
             Long pinged = unanswered.get(member.id());
-            Optional<Instant> since =
-                    Stream.of(
-                                    contact == null ? null : contact.silentSince(now),
-                                    pinged == null ? null : now.minusNanos(nowNanos - pinged),
-                                    member.state() == MemberState.DEAD
-                                            ? now.minusNanos(nowNanos - member.stateSinceNanos())
-                                            : null)
-                            .flatMap(Stream::ofNullable)
-                            .min(Instant::compareTo);
-            if (since.isPresent()) {
-                silent.add(new Suspect(member, since.get()));
+            Instant since = contact == null ? null : contact.silentSince(now);
+            if (pinged != null) {
+                since = earlier(since, now.minusNanos(nowNanos - pinged));
+            }
+            if (member.state() == MemberState.DEAD) {
+                since = earlier(since, now.minusNanos(nowNanos - member.stateSinceNanos()));
+            }
+            if (since != null) {
+                silent.add(new Suspect(member, since));
             } else if (contact != null && contact.isConnected(now)) {
                 connected++;
             }
@@ -52,5 +49,9 @@ record Connections(PeerCount count, List<Suspect> silent) {
                 new PeerCount(
                         members.size(), connected, members.size() - connected - silent.size()),
                 silent);
+    }
+
+    private static Instant earlier(@Nullable Instant one, Instant other) {
+        return one != null && one.isBefore(other) ? one : other;
     }
 }

@@ -63,6 +63,11 @@ public final class RouteChecks {
     }
 
     private void findConflicts(IpPrefix prefix, List<Route> foreign) throws IOException {
+        if (foreign.isEmpty()
+                && rules.stream()
+                        .noneMatch(entry -> REJECTING_RULES.contains(entry.rule().action()))) {
+            return; // saves several lookups per peer
+        }
         for (Route own : snapshot.routes()) {
             if (own.protocol() != RtnetlinkConstants.RTPROT_WARREN
                     || own.type() != Route.Type.UNICAST

@@ -32,7 +32,7 @@ public final class PathTraffic {
             }
         }
         previous = current;
-        hasBaseline |= peers.stream().anyMatch(PeerMetrics::hasCounters);
+        hasBaseline |= peers.isEmpty() || peers.stream().anyMatch(PeerMetrics::hasCounters);
         return Map.copyOf(totals);
     }
 }

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import warren.agent.api.MetricsRoute;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeRecord;
@@ -27,6 +28,8 @@ import warren.control.Finding;
 /// The samples of one scrape. Not thread-safe.
 public final class Scrape implements MetricsRoute.Body {
     private final Map<Metric, Map<Labels, Double>> samples = new EnumMap<>(Metric.class);
+
+    private final Map<Metric, Supplier<Map<Labels, Double>>> deferred = new EnumMap<>(Metric.class);
 
     /// Starts with the samples that every agent has.
     public Scrape(boolean joined, List<Finding> problems) {
@@ -48,11 +51,21 @@ public final class Scrape implements MetricsRoute.Body {
         add(metric, 1, labels);
     }
 
+    /// Adds a metric with many series. They are created when it is written, so that only one such
+    /// metric is in memory at a time.
+    void defer(Metric metric, Supplier<Map<Labels, Double>> series) {
+        deferred.put(metric, series);
+    }
+
     @Override
     public void writeTo(OutputStream out) throws IOException {
+        PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
         List<MetricSnapshot> snapshots = new ArrayList<>();
         samples.forEach((metric, values) -> snapshots.add(snapshot(metric, values)));
-        PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(snapshots));
+        writer.write(out, new MetricSnapshots(snapshots));
+        for (var each : deferred.entrySet()) {
+            writer.write(out, MetricSnapshots.of(snapshot(each.getKey(), each.getValue().get())));
+        }
     }
 
     private static MetricSnapshot snapshot(Metric metric, Map<Labels, Double> values) {

@@ -77,7 +77,7 @@ final class JoinedNode implements AutoCloseable {
             joined.parts.gossip.deferNames();
         }
         try {
-            joined.events = host.watch(joined.parts.reconciler::wake);
+            joined.events = host.watch(joined.parts::kernelChanged);
             joined.parts.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
             joined.parts.desk.open(config.joinPort());

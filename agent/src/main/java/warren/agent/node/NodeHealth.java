@@ -8,9 +8,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftFeature;
 import warren.agent.health.CheckResult;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.PolicyRules;
-import warren.agent.kernel.RouteChecks;
 import warren.agent.problem.ProblemCode;
 import warren.agent.report.Mistaken;
 import warren.agent.report.UnequalTrust;
@@ -50,7 +47,8 @@ final class NodeHealth {
                         "endpoint",
                         "this host advertises " + parts.gossip.view().own().content().endpoints(),
                         endpoint()),
-                new CheckResult("routes", "no other route takes overlay traffic", routes()),
+                new CheckResult(
+                        "routes", "no other route takes overlay traffic", parts.routes.problems()),
                 new CheckResult(
                         "firewall", "this host's firewall drops no Warren traffic", firewall()),
                 CheckResult.of("clock", "has not gone back", parts.clock.problem()),
@@ -98,20 +96,6 @@ final class NodeHealth {
                 : ProblemCode.NO_ENDPOINT.of(
                         "this host has no address that other nodes can reach",
                         "bring its network link up, add an address, or set one with `warren endpoint --set HOST`");
-    }
-
-    private List<Finding> routes() {
-        try (Kernel kernel = parts.host.openKernel()) {
-            return RouteChecks.problems(
-                    kernel,
-                    PolicyRules.prefixes(parts.node.cluster()),
-                    parts.config.services().allowOverlap() || parts.files.isOverlapAllowed());
-        } catch (IOException e) {
-            return List.of(
-                    ProblemCode.RECONCILE_FAILED.of(
-                            "cannot read this host's routes: " + e.getMessage(),
-                            "restart the agent"));
-        }
     }
 
     private List<Finding> firewall() {

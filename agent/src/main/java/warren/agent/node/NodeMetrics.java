@@ -13,6 +13,7 @@ import warren.agent.metrics.Metric;
 import warren.agent.metrics.PathTraffic;
 import warren.agent.metrics.PeerMetrics;
 import warren.agent.metrics.Scrape;
+import warren.agent.metrics.WireguardMetrics;
 import warren.agent.report.AddressTable;
 import warren.control.AddressPrefix;
 import warren.control.AddressReport;
@@ -34,9 +35,9 @@ final class NodeMetrics {
         Scrape scrape =
                 new Scrape(true, parts.inquiries.health().assessWithoutWaiting().findings());
         AddressReport addresses =
-                AddressTable.of(
+                AddressTable.ofThisNode(
                         parts.node.cluster(), parts.gossip.view(), parts.reconciler.addressUse());
-        List<PeerStatus> peers = parts.report.peers();
+        List<PeerStatus> peers = parts.report.recentPeers();
         addNode(scrape);
         addAddresses(scrape, addresses);
         addTraffic(scrape, peers);
@@ -59,8 +60,12 @@ final class NodeMetrics {
         PeerMetrics others = new PeerMetrics(peers, latencies);
         others.addSummary(scrape);
         if (parts.config.services().metricsPerPeer()) {
-            others.addEach(
-                    scrape, parts.host.tunnel().interfaceName(), addresses, parts.host.instant());
+            others.addEach(scrape);
+            new WireguardMetrics(
+                            parts.host.tunnel().interfaceName(),
+                            parts.gossip.view().members(),
+                            parts.reconciler.recentPeers())
+                    .addTo(scrape);
         }
         return scrape;
     }

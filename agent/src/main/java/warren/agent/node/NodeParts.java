@@ -74,6 +74,7 @@ final class NodeParts {
     final StatusReport report;
     final Inquiries inquiries;
     final NodeHealth health = new NodeHealth(this);
+    final RouteHealth routes = new RouteHealth(this);
     final NodeMetrics metrics = new NodeMetrics(this);
 
     NodeParts(
@@ -191,7 +192,13 @@ final class NodeParts {
                                 health::check,
                                 prober,
                                 back,
-                                report::peers));
+                                report::peers,
+                                report::recentPeers));
+    }
+
+    void kernelChanged() {
+        routes.kernelChanged();
+        reconciler.wake();
     }
 
     private void wake() {

@@ -15,12 +15,13 @@ import warren.net.IpPrefix;
 import warren.net.PeerState;
 
 /// Translates the device's peers to node IDs and tracks which of them answer. Confined to the
-/// reconcile loop, except for [#contacts].
+/// reconcile loop, except for [#contacts] and [#latest].
 final class ObservedPeers {
     private final IpPrefix nodeAddresses;
     private final EndpointTrials trials;
     private final BiConsumer<DeviceState, Map<NodeId, PeerState>> observer;
     private final PeerWatch watch = new PeerWatch();
+    private volatile Map<NodeId, PeerState> latest = Map.of();
 
     ObservedPeers(
             ClusterId cluster,
@@ -48,6 +49,7 @@ final class ObservedPeers {
     /// Updates the contacts, notifies the observer and returns the device's peers.
     Map<NodeId, PeerState> observe(DeviceState device, Instant now) {
         Map<NodeId, PeerState> peers = byNode(device);
+        latest = peers;
         watch.observe(peers, now);
         observer.accept(device, peers);
         trials.distrust(id -> isSilent(id, now));
@@ -56,6 +58,10 @@ final class ObservedPeers {
 
     Map<NodeId, PeerWatch.Contact> contacts() {
         return watch.contacts();
+    }
+
+    Map<NodeId, PeerState> latest() {
+        return latest;
     }
 
     private boolean isSilent(NodeId id, Instant now) {

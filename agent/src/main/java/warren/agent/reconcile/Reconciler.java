@@ -47,6 +47,7 @@ import warren.linux.route.Link;
 import warren.net.DeviceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.PeerState;
 
 /// The thread `reconcile`: owns the containers and everything that is set in the kernel and the
 /// tunnel. Each pass compares all that should be with all that is, and applies the differences; it
@@ -238,6 +239,11 @@ public final class Reconciler {
             }
             pause(host.nanoTime() + LOOK_NANOS);
         }
+    }
+
+    /// The device's peers as of a few seconds ago, with their keys wiped. Never blocks.
+    public Map<NodeId, PeerState> recentPeers() {
+        return tunnel.recentPeers();
     }
 
     public DeviceState device() throws IOException {

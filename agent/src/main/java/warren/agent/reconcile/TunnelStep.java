@@ -151,6 +151,10 @@ public final class TunnelStep {
         return observed.contacts();
     }
 
+    Map<NodeId, PeerState> recentPeers() {
+        return observed.latest();
+    }
+
     /// Looks which peers have answered since the last look, and changes nothing.
     void look(Instant now) throws IOException {
         DeviceState state = tunnel.state();

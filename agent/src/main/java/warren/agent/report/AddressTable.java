@@ -31,10 +31,21 @@ public final class AddressTable {
     }
 
     public static AddressReport of(ClusterDescriptor cluster, MembersView view, AddressUse use) {
+        return of(cluster, view, use, true);
+    }
+
+    /// The same totals, with this node as the only owner listed.
+    public static AddressReport ofThisNode(
+            ClusterDescriptor cluster, MembersView view, AddressUse use) {
+        return of(cluster, view, use, false);
+    }
+
+    private static AddressReport of(
+            ClusterDescriptor cluster, MembersView view, AddressUse use, boolean withPeers) {
         AddressTable table = new AddressTable(cluster, Ownership.of(cluster, view));
         List<AddressOwner> owners = new ArrayList<>();
         owners.add(table.owner(view.own(), "self", use));
-        for (Member member : table.ownership.peers()) {
+        for (Member member : withPeers ? table.ownership.peers() : List.<Member>of()) {
             String state = member.state().name().toLowerCase(Locale.ROOT);
             owners.add(table.owner(member.record(), state, null));
         }

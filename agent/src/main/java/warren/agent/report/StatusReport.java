@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
@@ -200,33 +201,40 @@ public final class StatusReport {
 
     /// The other nodes as `warren peers` shows them.
     public List<PeerStatus> peers() {
-        Ownership ownership = Ownership.of(node.cluster(), gossip.view());
-        Instant now = host.instant();
-        List<Unreadable> unreadable = unreadable();
-        Map<NodeId, String> names = new HashMap<>();
-        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
         DeviceState device = device();
+        device.destroy();
         // Not by key: during a rotation, the device may still have the previous one.
         Map<IpPrefix, PeerState> byAddress = new HashMap<>();
         for (PeerState peer : device.peers()) {
             peer.allowedIps().forEach(allowed -> byAddress.put(allowed, peer));
         }
-        try {
-            return gossip.view().members().stream()
-                    .filter(member -> isShown(member, host.nanoTime()))
-                    .map(
-                            member ->
-                                    peer(
-                                            member,
-                                            byAddress.get(IpPrefix.of(member.address())),
-                                            names,
-                                            ownership,
-                                            unreadable,
-                                            now))
-                    .toList();
-        } finally {
-            device.destroy();
-        }
+        return peers(member -> byAddress.get(IpPrefix.of(member.address())));
+    }
+
+    /// The same with counters up to five seconds old, without waiting for the tunnel.
+    public List<PeerStatus> recentPeers() {
+        Map<NodeId, PeerState> recent = reconciler.recentPeers();
+        return peers(member -> recent.get(member.id()));
+    }
+
+    private List<PeerStatus> peers(Function<Member, @Nullable PeerState> states) {
+        Ownership ownership = Ownership.of(node.cluster(), gossip.view());
+        Instant now = host.instant();
+        List<Unreadable> unreadable = unreadable();
+        Map<NodeId, String> names = new HashMap<>();
+        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
+        return gossip.view().members().stream()
+                .filter(member -> isShown(member, host.nanoTime()))
+                .map(
+                        member ->
+                                peer(
+                                        member,
+                                        states.apply(member),
+                                        names,
+                                        ownership,
+                                        unreadable,
+                                        now))
+                .toList();
     }
 
     /// The state of the tunnel's device; without peers if the tunnel does not run.

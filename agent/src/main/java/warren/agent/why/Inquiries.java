@@ -46,6 +46,7 @@ public final class Inquiries implements AutoCloseable {
     /// @param dns tests DNS from inside the containers
     /// @param local runs the local checks
     /// @param peers returns the other nodes as `warren peers` shows them
+    /// @param recentPeers the same without waiting for the tunnel
     public record Parts(
             Host host,
             AgentConfig config,
@@ -58,7 +59,8 @@ public final class Inquiries implements AutoCloseable {
             Supplier<List<CheckResult>> local,
             Prober prober,
             Rejoiner rejoiner,
-            Supplier<List<PeerStatus>> peers) {}
+            Supplier<List<PeerStatus>> peers,
+            Supplier<List<PeerStatus>> recentPeers) {}
 
     private final GossipLoop gossip;
     private final Questions questions;

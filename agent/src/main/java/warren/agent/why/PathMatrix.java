@@ -78,7 +78,7 @@ final class PathMatrix {
         Map<String, Long> micros = new HashMap<>();
         parts.gossip().latencies().forEach((id, nanos) -> micros.put(id.toString(), nanos / 1000));
         List<MatrixRow.Cell> cells =
-                parts.peers().get().stream()
+                parts.recentPeers().get().stream()
                         .filter(peer -> columns.contains(peer.id()))
                         .map(
                                 peer ->

@@ -69,6 +69,15 @@ class NodeMetricsTest {
                         "warren_dns_queries_total{result=\"nxdomain\"} 1.0")) {
             assertTrue(text.contains(line), line);
         }
+        long handshake =
+                a.host().tunnel().lastHandshake(b.host().tunnel().publicKey()).getEpochSecond();
+        assertTrue(
+                text.contains(
+                        "wireguard_peer_last_handshake_seconds{device=\"wg0\",public_key=\""
+                                + b.key().publicKey()
+                                + "\"} "
+                                + (double) handshake),
+                text);
         assertEquals(List.of(), problems());
     }
 
@@ -86,6 +95,7 @@ class NodeMetricsTest {
         assertEquals(List.of("warren_problems{code=\"peer-unreachable\"} 1.0"), problems());
         assertEquals(before, a.host().nanoTime());
         assertFalse(scrape().contains("latency"));
+        assertTrue(scrape().contains("warren_paths{kind=\"none\"} 1.0"));
         agents.pass(Duration.ofSeconds(5));
         assertEquals(List.of("warren_problems{code=\"peer-agent-down\"} 1.0"), problems());
     }

@@ -6,7 +6,7 @@
  * @typedef {{id: string, name: string, version: ?string, blocks: string[]}} Identity
  * @typedef {Identity & {endpoints: string[]}} LocalNode
  * @typedef {Identity & {state: string, endpoint: ?string, problems: string[]}} Member
- * @typedef {{node: ?LocalNode, findings: Finding[]}} Status
+ * @typedef {{node: ?LocalNode, findings: Finding[], problems: string[]}} Status
  * @typedef {{name: string, node: string, nodeId: string, network: string, address: string, state: string}} Container
  * @typedef {{id: string, path: string, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row

@@ -65,7 +65,8 @@ watch(async () => {
 });
 watch(async () => {
   const status = await get('status');
-  cluster.findings = status.findings;
+  // An agent that has not been restarted since an upgrade may report no codes.
+  cluster.findings = status.findings.length ? status.findings : status.problems.map((cause) => ({ code: '', cause, remedy: '' }));
   if (cluster.local && status.node) cluster.local = status.node;
 });
 watch(async () => {

@@ -39,7 +39,7 @@ export function renderProblems(cluster, members) {
   const distinct = new Map([...local, ...remoteFindings(cluster, members)].map((it) => [`${it.node} ${it.cause}`, it]));
   const checked = new Set([cluster.local?.id, ...cluster.rows.keys()]).size;
   const none = cluster.findings
-    ? element('li', { class: 'healthy' }, `✓ No problems found (${checked} of ${members.length} nodes checked)`)
+    ? element('li', { class: checked < members.length ? 'idle' : 'healthy' }, `✓ No problems found (${checked} of ${members.length} nodes checked)`)
     : element('li', { class: 'idle' }, 'Checking…');
   update(byId('problems'), distinct.size ? [...distinct.values()].map(item) : [none]);
   document.title = distinct.size ? `(${distinct.size}) Warren` : 'Warren';

@@ -18,6 +18,7 @@ public enum Capability {
     KEY_ROTATION(2);
 
     private final int bit;
+    private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
     Capability(int bit) {
         this.bit = bit;
@@ -25,7 +26,7 @@ public enum Capability {
 
     /// The name in the API and in command output.
     public String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return label;
     }
 
     /// Bit `n` is bit `n % 8` of byte `n / 8`.

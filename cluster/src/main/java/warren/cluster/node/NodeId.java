@@ -78,6 +78,6 @@ public record NodeId(int high, long low) implements Comparable<NodeId> {
     /// Twenty hexadecimal digits.
     @Override
     public String toString() {
-        return String.format("%04x%016x", high, low);
+        return HexFormat.of().toHexDigits((short) high) + HexFormat.of().toHexDigits(low);
     }
 }
