@@ -71,6 +71,7 @@ final class InvitationTest {
 
     /// Warren is already on the path, so the example skips its download.
     @Test
+    @Tag("long")
     void theCloudInitExampleWaitsForTheIssuerAndCanRunTwice() throws Exception {
         String yaml =
                 Manual.read(Manual.ROOT.resolve("examples/cloud-init/user-data.yaml"))

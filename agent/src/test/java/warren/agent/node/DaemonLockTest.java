@@ -39,7 +39,8 @@ class DaemonLockTest {
             kernel.release(Integer.MAX_VALUE);
             check.join();
             caller.join();
-            assertEquals("no kernel", init.exceptionNow().getMessage());
+            assertEquals(
+                    "no kernel; the agent retries automatically", init.exceptionNow().getMessage());
         }
     }
 

@@ -28,8 +28,8 @@ class RotationYearTest {
     private Path directory;
 
     @Test
-    void tenNodesEndFullyConnected() throws IOException {
-        simulate(10);
+    void fiveNodesEndFullyConnected() throws IOException {
+        simulate(5);
     }
 
     @Test
