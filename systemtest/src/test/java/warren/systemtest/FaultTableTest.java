@@ -142,7 +142,10 @@ final class FaultTableTest {
         boolean withoutB =
                 lab.a.ask(ControlClient::status).peers() != null
                         && lab.a.ask(ControlClient::peers).stream()
-                                .noneMatch(peer -> peer.name().equals("b"));
+                                .noneMatch(
+                                        peer ->
+                                                peer.name().equals("b")
+                                                        && !peer.state().equals("left"));
         WhyRequest path = new WhyRequest(null, withoutB ? FaultLab.CA : FaultLab.CB);
         return reports("status", codes, agent -> agent.status().findings())
                 && reports("doctor", codes, agent -> agent.doctor().findings())
