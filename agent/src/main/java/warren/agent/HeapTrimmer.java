@@ -20,9 +20,9 @@ final class HeapTrimmer {
         this.collect = collect;
     }
 
-    /// Collects once the heap has grown by a quarter, so the cost is proportional to the garbage.
+    /// Collects once the heap has grown by an eighth, so the cost is proportional to the garbage.
     void trim() {
-        if (heapSize.getAsLong() > trimmedSize + trimmedSize / 4) {
+        if (heapSize.getAsLong() > trimmedSize + trimmedSize / 8) {
             collect.run();
             trimmedSize = heapSize.getAsLong();
         }

@@ -14,11 +14,11 @@ class HeapTrimmerTest {
         AtomicLong size = new AtomicLong();
         HeapTrimmer trimmer = new HeapTrimmer(size::get, () -> size.set(100));
         List<Long> after = new ArrayList<>();
-        for (long grown : List.of(110L, 110L, 125L, 126L)) {
+        for (long grown : List.of(110L, 110L, 112L, 113L)) {
             size.set(grown);
             trimmer.trim();
             after.add(size.get());
         }
-        assertEquals(List.of(100L, 110L, 125L, 100L), after);
+        assertEquals(List.of(100L, 110L, 112L, 100L), after);
     }
 }

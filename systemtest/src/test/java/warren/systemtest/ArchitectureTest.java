@@ -68,11 +68,11 @@ final class ArchitectureTest {
             agent.names may use problem config dns host kernel container member
             agent.keys may use problem store host tunnel member
             agent.reconcile may use problem loop config store host kernel firewall path probe container tunnel member names keys
-            agent.report may use problem store host path container tunnel member reconcile
+            agent.report may use kernel problem store host path container tunnel member reconcile
             agent.health may use problem host firewall tunnel member
             agent.why may use health probe problem config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
-            agent.metrics may use problem api kernel
+            agent.metrics may use report problem api kernel
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.invitation may use problem api host store member
             agent.network may use problem api host container member engine

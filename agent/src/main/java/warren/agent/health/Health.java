@@ -77,7 +77,7 @@ public final class Health {
                 known.add(last);
             }
         }
-        if (known.stream().filter(this::isRecent).count() < named.size()
+        if (known.stream().filter(each -> ageMillis(each) < MAX_REUSE_MILLIS).count() < named.size()
                 && refreshing.compareAndSet(false, true)) {
             host.start("health", () -> refresh(named));
         }
@@ -149,10 +149,13 @@ public final class Health {
                 .orElse(new Suspect(peer, host.instant()));
     }
 
+    private long ageMillis(PeerEvidence known) {
+        return Duration.between(known.tested(), host.instant()).abs().toMillis();
+    }
+
     private boolean isRecent(PeerEvidence known) {
         long silentMillis = Duration.between(known.suspect().since(), known.tested()).toMillis();
-        return Duration.between(known.tested(), host.instant()).abs().toMillis()
-                < Math.clamp(silentMillis / 10, MIN_REUSE_MILLIS, MAX_REUSE_MILLIS);
+        return ageMillis(known) < Math.clamp(silentMillis / 10, MIN_REUSE_MILLIS, MAX_REUSE_MILLIS);
     }
 
     private Connections connections() {

@@ -4,8 +4,9 @@ package warren.agent.metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import warren.agent.kernel.ByteCounts;
-import warren.control.PeerStatus;
+import warren.agent.report.PeerSummary;
 
 /// Sums WireGuard traffic by path kind. Each peer's increase since the last update counts for its
 /// current path, so that no total falls when a peer leaves or changes paths. Not thread-safe.
@@ -17,14 +18,11 @@ public final class PathTraffic {
     /// The tunnel outlives the agent, so the first reading is only a baseline.
     private boolean hasBaseline;
 
-    public Map<String, ByteCounts> update(List<PeerStatus> peers) {
+    public Map<String, ByteCounts> update(List<PeerSummary> peers) {
         Map<String, ByteCounts> current = new HashMap<>();
-        for (PeerStatus peer : peers) {
+        for (PeerSummary peer : peers) {
             ByteCounts before = previous.getOrDefault(peer.id(), ByteCounts.ZERO);
-            ByteCounts now =
-                    PeerMetrics.hasCounters(peer)
-                            ? new ByteCounts(peer.rxBytes(), peer.txBytes())
-                            : before;
+            ByteCounts now = Objects.requireNonNullElse(peer.bytes(), before);
             current.put(peer.id(), now);
             if (hasBaseline) {
                 String kind = PeerMetrics.pathKind(peer).equals("relayed") ? "relayed" : "direct";
@@ -32,7 +30,7 @@ public final class PathTraffic {
             }
         }
         previous = current;
-        hasBaseline |= peers.isEmpty() || peers.stream().anyMatch(PeerMetrics::hasCounters);
+        hasBaseline |= peers.isEmpty() || peers.stream().anyMatch(peer -> peer.bytes() != null);
         return Map.copyOf(totals);
     }
 }

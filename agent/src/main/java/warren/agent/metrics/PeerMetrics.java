@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import warren.control.PeerStatus;
+import warren.agent.report.PeerSummary;
 
 /// The metrics about other nodes.
 ///
 /// @param latencies round-trip times in seconds, by node ID
-public record PeerMetrics(List<PeerStatus> peers, Map<String, Double> latencies) {
+public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies) {
     public void addSummary(Scrape scrape) {
         scrape.add(Metric.WARREN_MEMBERS, 1, "alive");
         for (String state : List.of("suspect", "dead", "left")) {
@@ -21,7 +21,7 @@ public record PeerMetrics(List<PeerStatus> peers, Map<String, Double> latencies)
             scrape.add(Metric.WARREN_PATHS, 0, kind);
         }
         peers.stream()
-                .collect(Collectors.groupingBy(PeerStatus::state, Collectors.counting()))
+                .collect(Collectors.groupingBy(PeerSummary::state, Collectors.counting()))
                 .forEach((state, count) -> scrape.add(Metric.WARREN_MEMBERS, count, state));
         peers.stream()
                 .filter(peer -> !peer.state().equals("left"))
@@ -38,7 +38,7 @@ public record PeerMetrics(List<PeerStatus> peers, Map<String, Double> latencies)
 
     /// Adds the series with a peer's name and ID.
     public void addEach(Scrape scrape) {
-        for (PeerStatus peer : peers) {
+        for (PeerSummary peer : peers) {
             Double latency = latencies.get(peer.id());
             if (latency != null) {
                 scrape.add(Metric.WARREN_PEER_LATENCY_SECONDS, latency, peer.name(), peer.id());
@@ -48,7 +48,7 @@ public record PeerMetrics(List<PeerStatus> peers, Map<String, Double> latencies)
                 Metric.WARREN_PEER_INFO,
                 () -> {
                     Map<Labels, Double> series = LinkedHashMap.newLinkedHashMap(peers.size());
-                    for (PeerStatus peer : peers) {
+                    for (PeerSummary peer : peers) {
                         series.put(
                                 Labels.of(
                                         Metric.WARREN_PEER_INFO.labels,
@@ -63,17 +63,12 @@ public record PeerMetrics(List<PeerStatus> peers, Map<String, Double> latencies)
                 });
     }
 
-    /// False while the tunnel does not answer: its zeros would look like a counter reset.
-    static boolean hasCounters(PeerStatus peer) {
-        return peer.endpoint() != null || peer.rxBytes() > 0 || peer.txBytes() > 0;
-    }
-
     /// A dead peer's last handshake stays recent for minutes.
-    private static String usablePath(PeerStatus peer) {
+    private static String usablePath(PeerSummary peer) {
         return peer.state().equals("dead") ? "none" : pathKind(peer);
     }
 
-    static String pathKind(PeerStatus peer) {
+    static String pathKind(PeerSummary peer) {
         return peer.path().startsWith("relayed") ? "relayed" : peer.path();
     }
 }

@@ -15,11 +15,11 @@ import warren.agent.metrics.PeerMetrics;
 import warren.agent.metrics.Scrape;
 import warren.agent.metrics.WireguardMetrics;
 import warren.agent.report.AddressTable;
+import warren.agent.report.PeerSummary;
 import warren.control.AddressPrefix;
 import warren.control.AddressReport;
 import warren.control.KeyStatus;
 import warren.control.Membership;
-import warren.control.PeerStatus;
 import warren.tunnel.uapi.TunnelCounters;
 
 /// Collects metrics from the parts of a node, one scrape at a time. Thread-safe.
@@ -37,7 +37,7 @@ final class NodeMetrics {
         AddressReport addresses =
                 AddressTable.ofThisNode(
                         parts.node.cluster(), parts.gossip.view(), parts.reconciler.addressUse());
-        List<PeerStatus> peers = parts.report.recentPeers();
+        List<PeerSummary> peers = parts.report.recentPeers();
         addNode(scrape);
         addAddresses(scrape, addresses);
         addTraffic(scrape, peers);
@@ -102,7 +102,7 @@ final class NodeMetrics {
         scrape.add(Metric.WARREN_NETWORK_ADDRESSES_CLAIMED, addresses.claimed());
     }
 
-    private void addTraffic(Scrape scrape, List<PeerStatus> peers) throws IOException {
+    private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
         Map<String, ByteCounts> byPath = new HashMap<>(traffic.update(peers));
         byPath.put("vxlan", parts.host.linkBytes(VxlanDevice.NAME));
         byPath.forEach(

@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.host.Host;
+import warren.agent.kernel.ByteCounts;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Ownership;
 import warren.agent.member.SecretRotator;
@@ -208,33 +208,55 @@ public final class StatusReport {
         for (PeerState peer : device.peers()) {
             peer.allowedIps().forEach(allowed -> byAddress.put(allowed, peer));
         }
-        return peers(member -> byAddress.get(IpPrefix.of(member.address())));
-    }
 
-    /// The same with counters up to five seconds old, without waiting for the tunnel.
-    public List<PeerStatus> recentPeers() {
-        Map<NodeId, PeerState> recent = reconciler.recentPeers();
-        return peers(member -> recent.get(member.id()));
-    }
-
-    private List<PeerStatus> peers(Function<Member, @Nullable PeerState> states) {
         Ownership ownership = Ownership.of(node.cluster(), gossip.view());
         Instant now = host.instant();
         List<Unreadable> unreadable = unreadable();
-        Map<NodeId, String> names = new HashMap<>();
-        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
+        Map<NodeId, String> names = names();
         return gossip.view().members().stream()
                 .filter(member -> isShown(member, host.nanoTime()))
                 .map(
                         member ->
                                 peer(
                                         member,
-                                        states.apply(member),
+                                        byAddress.get(IpPrefix.of(member.address())),
                                         names,
                                         ownership,
                                         unreadable,
                                         now))
                 .toList();
+    }
+
+    /// The same peers with counters up to five seconds old, without waiting for the tunnel.
+    public List<PeerSummary> recentPeers() {
+        Map<NodeId, PeerState> recent = reconciler.recentPeers();
+        Map<NodeId, String> names = names();
+        Instant now = host.instant();
+        long nowNanos = host.nanoTime();
+        List<PeerSummary> peers = new ArrayList<>();
+        for (Member member : gossip.view().members()) {
+            PeerState state = recent.get(member.id());
+            if (isShown(member, nowNanos)) {
+                boolean session =
+                        state != null && PeerState.isFresh(lastHandshake(member.id(), state), now);
+                peers.add(
+                        new PeerSummary(
+                                member.record().name(),
+                                member.id().toString(),
+                                member.state().name().toLowerCase(Locale.ROOT),
+                                path(member.id(), session, names),
+                                state == null
+                                        ? null
+                                        : new ByteCounts(state.rxBytes(), state.txBytes())));
+            }
+        }
+        return peers;
+    }
+
+    private Map<NodeId, String> names() {
+        Map<NodeId, String> names = new HashMap<>();
+        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
+        return names;
     }
 
     /// The state of the tunnel's device; without peers if the tunnel does not run.
@@ -270,9 +292,7 @@ public final class StatusReport {
                 address(record),
                 record.content().wireguardKey().toBase64(),
                 member.state().name().toLowerCase(Locale.ROOT),
-                reconciler.ways().isUnencrypted(record.id())
-                        ? "vxlan"
-                        : direct ? path(record.id(), names) : "none",
+                path(record.id(), direct, names),
                 state == null || state.endpoint() == null ? null : state.endpoint().toString(),
                 age,
                 state == null ? 0 : state.rxBytes(),
@@ -294,7 +314,13 @@ public final class StatusReport {
                 : contact.lastHandshake();
     }
 
-    private String path(NodeId peer, Map<NodeId, String> names) {
+    private String path(NodeId peer, boolean session, Map<NodeId, String> names) {
+        if (reconciler.ways().isUnencrypted(peer)) {
+            return "vxlan";
+        }
+        if (!session) {
+            return "none";
+        }
         NodeId relay = reconciler.ways().relay(peer);
         return relay == null
                 ? "direct"

@@ -16,6 +16,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.probe.Prober;
 import warren.agent.reconcile.Reconciler;
+import warren.agent.report.PeerSummary;
 import warren.agent.why.Places.Place;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
@@ -60,7 +61,7 @@ public final class Inquiries implements AutoCloseable {
             Prober prober,
             Rejoiner rejoiner,
             Supplier<List<PeerStatus>> peers,
-            Supplier<List<PeerStatus>> recentPeers) {}
+            Supplier<List<PeerSummary>> recentPeers) {}
 
     private final GossipLoop gossip;
     private final Questions questions;

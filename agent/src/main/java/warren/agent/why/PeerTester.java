@@ -100,9 +100,10 @@ final class PeerTester {
                 forwarded = questioner.begin(() -> askThroughOthers(peer));
                 running.add(forwarded);
                 probe = parts.prober().test(peer.id());
-                route = route(kernel, peer);
-                detour = detour(kernel, peer);
-                for (HostPort at : joinAddresses(peer, new HostNetwork(kernel.snapshot()))) {
+                Snapshot snapshot = kernel.snapshot();
+                route = route(kernel, snapshot, peer);
+                detour = detour(kernel, snapshot, peer);
+                for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
                     running.add(questioner.begin(() -> facts.addAll(connect(at))));
                 }
             }
@@ -198,18 +199,15 @@ final class PeerTester {
         }
     }
 
-    private @Nullable Finding route(Kernel kernel, Member peer) throws IOException {
+    private @Nullable Finding route(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
         List<HostPort> endpoints = peer.record().content().endpoints();
         boolean routed = endpoints.isEmpty() || parts.reconciler().ways().relay(peer.id()) != null;
         for (HostPort each : endpoints) {
             routed |= !each.isLiteral() || kernel.routeTo(each.address()) != null;
         }
         return routed
-                ? Lookout.route(
-                                kernel,
-                                kernel.snapshot(),
-                                peer.address(),
-                                host.tunnel().interfaceName())
+                ? Lookout.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
                         .finding()
                 : ProblemCode.NO_UNDERLAY_ROUTE.of(
                         "this host has no route to " + peer.record().name() + " at " + endpoints,
@@ -217,8 +215,8 @@ final class PeerTester {
     }
 
     /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
-    private static @Nullable Finding detour(Kernel kernel, Member peer) throws IOException {
-        Snapshot snapshot = kernel.snapshot();
+    private static @Nullable Finding detour(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
         for (HostPort each : peer.record().content().endpoints()) {
             Route route = each.isLiteral() ? kernel.routeTo(each.address()) : null;
             Link link = route == null ? null : snapshot.link(route.link());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import warren.agent.kernel.ByteCounts;
-import warren.control.PeerStatus;
+import warren.agent.report.PeerSummary;
 
 class PathTrafficTest {
     @Test
@@ -23,10 +23,13 @@ class PathTrafficTest {
                 traffic.update(List.of()));
     }
 
-    private static List<PeerStatus> peer(String path, long bytes) {
+    private static List<PeerSummary> peer(String path, long bytes) {
         return List.of(
-                new PeerStatus(
-                        "b", "1", "", "", "alive", path, null, null, bytes, 2 * bytes, 1420,
-                        List.of()));
+                new PeerSummary(
+                        "b",
+                        "1",
+                        "alive",
+                        path,
+                        bytes == 0 ? null : new ByteCounts(bytes, 2 * bytes)));
     }
 }
