@@ -229,6 +229,9 @@ final class VxlanTest {
         // These devices would keep sending router solicitations into the captures of other tests.
         stranger.sh("ip link delete forged; ip link delete other");
         a.machine().sh("ip link delete other");
+        Await.until(
+                "the ruleset is reloaded, before another test reads its counters",
+                () -> !a.machine().sh("nft list table inet warren").contains("\"other\""));
     }
 
     /// The host would send everything to b in fragments for ten minutes.
