@@ -25,6 +25,7 @@ import warren.lab.UpstreamDns;
 ///
 /// `-Dwarren.scenario=REGEX` selects scenarios by name.
 @Tag("root")
+@Tag("long")
 final class BridgeParityTest {
     @AutoClose
     private final DockerCluster cluster = new DockerCluster(Dist.launcher(), "--live-restore");
