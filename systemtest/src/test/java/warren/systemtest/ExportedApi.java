@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 
 /// Lists the public types and members of the packages that a distribution exports to everyone.
 final class ExportedApi {
+    /// Starts the line that lists a record's components.
+    static final String COMPONENTS = "record(";
+
     private ExportedApi() {}
 
     /// Prints the list for a `lib` directory.
@@ -66,8 +69,20 @@ final class ExportedApi {
                 && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
     }
 
+    /// One line for a record, because a record pattern depends on the whole list and its order.
+    private static Stream<String> components(Class<?> type) {
+        if (!type.isRecord()) {
+            return Stream.empty();
+        }
+        return Stream.of(
+                Stream.of(type.getRecordComponents())
+                        .map(each -> each.getGenericType().getTypeName() + " " + each.getName())
+                        .collect(Collectors.joining(", ", COMPONENTS, ")")));
+    }
+
     private static Set<String> members(Class<?> type) {
         return Stream.of(
+                        components(type),
                         Stream.of(type.getInterfaces())
                                 .filter(ExportedApi::isPublic)
                                 .map(each -> "implements " + each.getName()),
