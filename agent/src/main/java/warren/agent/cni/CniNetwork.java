@@ -59,7 +59,7 @@ public final class CniNetwork {
     }
 
     ObjectNode add(CniCall call) throws CniException, IOException {
-        CniWishes wishes = CniWishes.of(call, cluster.network());
+        CniWishes wishes = CniWishes.of(call, cluster);
         String key = key(call);
         requireUsable(call, key);
         if (attachments.isAttached(key)) {
@@ -163,7 +163,7 @@ public final class CniNetwork {
 
     /// Refuses where an `ADD` would fail.
     void status(CniCall call) throws CniException, IOException {
-        CniWishes _ = CniWishes.of(call, cluster.network());
+        CniWishes _ = CniWishes.of(call, cluster);
         try {
             attachments.requireReady();
         } catch (RefusedException e) {

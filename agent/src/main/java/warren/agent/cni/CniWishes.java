@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.cni;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.ContainerNames;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ClusterId;
 import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -19,8 +23,10 @@ import warren.net.IpPrefix;
 /// @param address one, or a separate network for any of its; null for any of the common network
 /// @param names its DNS names
 record CniWishes(@Nullable IpPrefix address, ContainerNames names) {
-    /// @param overlay the cluster's
-    static CniWishes of(CniCall call, OverlayNetwork overlay) throws CniException {
+    private static final String ONE_ADDRESS =
+            "request one IPv4 address of the overlay network; the IPv6 address is derived from it";
+
+    static CniWishes of(CniCall call, ClusterDescriptor cluster) throws CniException {
         JsonNode ipam = call.configuration().path("ipam");
         if (ipam.isValueNode() ? !ipam.isNull() : !ipam.isEmpty()) {
             throw new CniException(
@@ -28,7 +34,8 @@ record CniWishes(@Nullable IpPrefix address, ContainerNames names) {
                     "not supported in the network configuration: ipam: " + ipam,
                     "remove it: the agent assigns addresses");
         }
-        return new CniWishes(wish(network(call, overlay), address(call)), names(call));
+        ContainerNetwork network = network(call, cluster.network());
+        return new CniWishes(wish(network, address(call, cluster.id())), names(call));
     }
 
     /// Podman passes aliases by network name (capability `aliases`), and nerdctl the host name.
@@ -80,39 +87,61 @@ record CniWishes(@Nullable IpPrefix address, ContainerNames names) {
     }
 
     /// From the first place that names one: the capability `ips`, `args`, and at last `CNI_ARGS`.
-    private static @Nullable IpAddress address(CniCall call) throws CniException {
-        List<String> wanted = new ArrayList<>();
+    private static @Nullable IpAddress address(CniCall call, ClusterId cluster)
+            throws CniException {
+        String argument = call.argument("IP");
         for (String place : List.of("/runtimeConfig/ips", "/args/cni/ips")) {
-            if (wanted.isEmpty()) {
-                call.configuration().at(place).forEach(ip -> wanted.add(ip.stringValue("")));
+            List<String> listed =
+                    call.configuration()
+                            .at(place)
+                            .valueStream()
+                            .map(ip -> ip.stringValue(""))
+                            .toList();
+            if (!listed.isEmpty()) {
+                return ipv4Of(listed, cluster, Code.CONFIGURATION, "ips: ");
             }
         }
-        String argument = call.argument("IP");
-        if (wanted.isEmpty() && argument != null) {
-            return parse(Code.VARIABLES, "CNI_ARGS: IP=", argument);
-        }
-        if (wanted.size() > 1) {
-            throw new CniException(
-                    Code.CONFIGURATION,
-                    "asked for several addresses: " + String.join(", ", wanted),
-                    "ask for one IPv4 address; the IPv6 address follows from it");
-        }
-        return wanted.isEmpty() ? null : parse(Code.CONFIGURATION, "ips: ", wanted.getFirst());
+        return argument == null
+                ? null
+                : ipv4Of(List.of(argument), cluster, Code.VARIABLES, "CNI_ARGS: IP=");
     }
 
-    /// @param text with or without a prefix length, which says nothing here
+    /// The one IPv4 address of a request. The request may repeat it and add the IPv6 address that
+    /// is derived from it, as `podman network reload` and checkpoint restore do.
+    private static IpAddress ipv4Of(
+            List<String> requested, ClusterId cluster, Code code, String place)
+            throws CniException {
+        Set<IpAddress> addresses = new LinkedHashSet<>();
+        for (String text : requested) {
+            addresses.add(parse(code, place, text));
+        }
+        String all = String.join(", ", requested);
+        List<IpAddress> ipv4 = addresses.stream().filter(IpAddress::isV4).toList();
+        if (ipv4.isEmpty()) {
+            throw new CniException(code, place + all + " has no IPv4 address", ONE_ADDRESS);
+        }
+        if (ipv4.size() > 1) {
+            throw new CniException(code, "asked for several addresses: " + all, ONE_ADDRESS);
+        }
+        IpAddress derived = NodeAddress.container(cluster, ipv4.getFirst());
+        for (IpAddress address : addresses) {
+            if (!address.isV4() && !address.equals(derived)) {
+                throw new CniException(
+                        code,
+                        "%sthe IPv6 address of %s is %s, not %s"
+                                .formatted(place, ipv4.getFirst(), derived, address),
+                        ONE_ADDRESS);
+            }
+        }
+        return ipv4.getFirst();
+    }
+
+    /// @param text an address; a prefix length is ignored
     private static IpAddress parse(Code code, String place, String text) throws CniException {
         try {
-            IpAddress address = IpAddress.parse(text.replaceFirst("/[0-9]+$", ""));
-            if (address.isV4()) {
-                return address;
-            }
+            return IpAddress.parse(text.replaceFirst("/[0-9]+$", ""));
         } catch (IllegalArgumentException _) {
-            // Said below, together with addresses of the other family.
+            throw new CniException(code, place + text + " is not an IP address", ONE_ADDRESS);
         }
-        throw new CniException(
-                code,
-                place + text + " is no IPv4 address",
-                "ask for one of the overlay network; the IPv6 address follows from it");
     }
 }

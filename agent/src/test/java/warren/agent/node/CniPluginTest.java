@@ -361,6 +361,39 @@ class CniPluginTest extends PluginTest {
         call("ADD").with("CNI_ARGS", "nonsense").fail(VARIABLES, "CNI_ARGS");
     }
 
+    /// `podman network reload` and checkpoint restore request every address of the previous result.
+    /// Reload appends them to the container's `--ip`.
+    @Test
+    void theAddressesOfAnEarlierResultCanBeRequestedAgain() {
+        for (String subnet : List.of("10.100.0.0/16", "10.100.200.0/24")) {
+            Call add = call("ADD").set("subnet", "\"" + subnet + "\"");
+            JsonNode ips = add.succeed().path("ips");
+            String ipv4 = ips.at("/0/address").stringValue().replace("/32", "");
+            String ipv6 = ips.at("/1/address").stringValue().replace("/128", "");
+            for (String[] again :
+                    new String[][] {{ipv4, ipv6}, {ipv6, ipv4}, {ipv4, ipv4 + "/32", ipv6}}) {
+                call("DEL").succeed();
+                assertEquals(ips, add.set("runtimeConfig", ips(again)).succeed().path("ips"));
+            }
+            call("DEL").succeed();
+        }
+    }
+
+    @Test
+    void anIpv6AddressThatDoesNotMatchTheIpv4AddressIsRefused() {
+        Call add = call("ADD").set("runtimeConfig", ips("10.100.0.7"));
+        String ipv6 = add.succeed().at("/ips/1/address").stringValue().replace("/128", "");
+        call("DEL").succeed();
+        add.set("runtimeConfig", ips("10.100.0.7", "fd00::1")).fail(CONFIGURATION, "fd00::1", ipv6);
+        add.set("runtimeConfig", ips("10.100.0.8", ipv6)).fail(CONFIGURATION, "10.100.0.8", ipv6);
+        add.set("runtimeConfig", ips("10.100.0.7", "x")).fail(CONFIGURATION, "ips: x");
+        assertEquals(List.of(), containers());
+    }
+
+    private static String ips(String... addresses) {
+        return JsonMapper.shared().writeValueAsString(Map.of("ips", addresses));
+    }
+
     @Test
     void aSubnetMakesItASeparateNetwork() {
         call("ADD").set("subnet", "\"10.100.200.0/24\"").succeed();

@@ -91,6 +91,21 @@ class NetavarkPluginTest extends PluginTest {
         assertEquals(List.of(new ContainerStatus("web", "10.100.0.9")), containers());
     }
 
+    /// `podman network reload` appends the previous addresses to the container's `--ip`, if any.
+    @Test
+    void aReloadKeepsBothAddresses() {
+        String subnets = "/interfaces/eth0/subnets";
+        JsonMapper json = JsonMapper.shared();
+        JsonNode before = json.readTree(succeed("setup", container(NETWORK, "null"))).at(subnets);
+        String ipv4 = before.at("/0/ipnet").stringValue().replace("/32", "");
+        String ipv6 = before.at("/1/ipnet").stringValue().replace("/128", "");
+        for (List<String> again : List.of(List.of(ipv4, ipv6), List.of(ipv4, ipv4, ipv6))) {
+            succeed("teardown", container(NETWORK, "null"));
+            String status = succeed("setup", container(NETWORK, json.writeValueAsString(again)));
+            assertEquals(before, json.readTree(status).at(subnets));
+        }
+    }
+
     private static String withSubnets(String... subnets) {
         String list = String.join("\"},{\"subnet\":\"", subnets);
         return NETWORK.replace("\"ipam", "\"subnets\":[{\"subnet\":\"" + list + "\"}],\"ipam");
