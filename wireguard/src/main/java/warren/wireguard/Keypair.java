@@ -15,7 +15,7 @@ import java.lang.foreign.ValueLayout;
 import warren.net.Endpoint;
 import warren.net.PublicKey;
 
-/// The two transport keys of one session. A peer has up to three sessions, see [KeypairSlots].
+/// The two transport keys of one session. A peer has several sessions, see [KeypairSlots].
 ///
 /// Thread-safe. Sealing works in lanes, see [SendingKeys]. Opening has one lock: all datagrams of a
 /// sender arrive at the same loop, so there is contention only while a peer roams from one loop's

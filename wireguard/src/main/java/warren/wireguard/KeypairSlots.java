@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.wireguard;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The up to three sessions of a peer, so that a renewal loses no packets in flight. Sending always
-/// uses `current`; receiving accepts all three.
+/// The sessions of a peer, kept so that a renewal loses no packets in flight. Sending always uses
+/// `current`; receiving accepts all of them.
 ///
 /// | event                            | previous | current | next |
 /// |----------------------------------|----------|---------|------|
@@ -16,43 +18,45 @@ import org.jspecify.annotations.Nullable;
 /// The responder may not send with a new session before it has received with it: until then it
 /// cannot know that the initiator has the keys (whitepaper section 6.3).
 ///
-/// A session that leaves the slots is closed, unless the last packet came with it. The other side
-/// sends with that session until it learns of a newer one, so it lingers until a packet comes with
-/// another. This matters if both sides began at once: each then sends with the session that the
-/// other has as `previous`, and by the table alone every renewal would lose the packets in flight.
+/// The table assumes 5 s between handshakes, and loses packets if they cross or follow each other
+/// within a round trip, as they do during key rotation. So two more sessions stay open for
+/// receiving, until a packet arrives with another one: `heard` and `superseded`.
 ///
-/// `current`, `next` and `heard` are read without a lock; changes are guarded by `this`.
+/// `current` and `heard` are read without a lock; changes are guarded by `this`.
 final class KeypairSlots {
     private @Nullable Keypair previous;
     private volatile @Nullable Keypair current;
-    private volatile @Nullable Keypair next;
+    private @Nullable Keypair next;
 
-    /// The session of the last packet received, in whichever slot it is.
+    /// The session of the last packet received. The peer sends with it until it learns of a newer
+    /// one.
     private volatile @Nullable Keypair heard;
 
-    /// `heard`, once it has left the slots.
-    private @Nullable Keypair lingering;
+    /// The session that we sent with before our last handshake was answered. The peer may have
+    /// switched to it, even if none of those packets has arrived yet.
+    private @Nullable Keypair superseded;
+
+    /// The sessions that the fields above refer to.
+    private final List<Keypair> open = new ArrayList<>();
 
     @Nullable Keypair current() {
         return current;
     }
 
     synchronized void addInitiated(Keypair keypair) {
-        Keypair unconfirmed = next;
-        if (unconfirmed == null) {
-            replacePrevious(current);
-        } else {
-            replacePrevious(unconfirmed);
-            retire(current);
-            next = null;
-        }
+        open.add(keypair);
+        superseded = current;
+        previous = next == null ? current : next;
         current = keypair;
+        next = null;
+        closeUnused();
     }
 
     synchronized void addResponded(Keypair keypair) {
-        retire(next);
+        open.add(keypair);
+        previous = null;
         next = keypair;
-        replacePrevious(null);
+        closeUnused();
     }
 
     /// Notes that a packet was received with `keypair`.
@@ -63,57 +67,41 @@ final class KeypairSlots {
     }
 
     private synchronized boolean hear(Keypair keypair) {
-        if (keypair != previous && keypair != current && keypair != next) {
-            return false; // cleared meanwhile
+        if (!open.contains(keypair)) {
+            return false; // closed meanwhile
         }
         heard = keypair;
-        close(lingering);
-        lingering = null;
-        if (next != keypair) {
-            return false;
+        superseded = null;
+        boolean confirmed = next == keypair;
+        if (confirmed) {
+            previous = current;
+            current = keypair;
+            next = null;
         }
-        replacePrevious(current);
-        current = keypair;
-        next = null;
-        return true;
+        closeUnused();
+        return confirmed;
     }
 
     /// Stops sending with any session, but still receives packets in flight.
     synchronized void endSending() {
-        for (Keypair keypair : new Keypair[] {previous, current, next}) {
-            if (keypair != null) {
-                keypair.endSending();
-            }
-        }
+        open.forEach(Keypair::endSending);
     }
 
     synchronized void clear() {
-        for (Keypair keypair : new Keypair[] {lingering, previous, current, next}) {
-            close(keypair);
-        }
-        lingering = null;
         previous = null;
         current = null;
         next = null;
         heard = null;
+        superseded = null;
+        closeUnused();
     }
 
-    private void replacePrevious(@Nullable Keypair keypair) {
-        retire(previous);
-        previous = keypair;
-    }
-
-    private void retire(@Nullable Keypair keypair) {
-        if (keypair != null && keypair == heard) {
-            lingering = keypair;
-        } else {
-            close(keypair);
-        }
-    }
-
-    private static void close(@Nullable Keypair keypair) {
-        if (keypair != null) {
-            keypair.close();
+    private void closeUnused() {
+        for (int i = open.size() - 1; i >= 0; i--) {
+            Keypair it = open.get(i);
+            if (it != previous && it != current && it != next && it != heard && it != superseded) {
+                open.remove(i).close();
+            }
         }
     }
 }

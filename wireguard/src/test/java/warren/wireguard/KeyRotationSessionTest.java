@@ -57,6 +57,23 @@ class KeyRotationSessionTest {
     }
 
     @Test
+    void receivesWithASessionThatTwoMoreHandshakesOvertook() {
+        pair.at(TestPair.SECOND);
+        follow(pair.a, pair.b.key());
+        pair.b.receive(pair.a.sent.remove());
+        pair.a.receive(pair.b.sent.remove());
+        pair.b.receive(pair.a.sent.remove()); // b switches to the session, but sends nothing yet
+
+        pair.at(2 * TestPair.SECOND);
+        follow(pair.a, pair.b.key());
+        follow(pair.b, pair.a.key());
+        pair.b.receive(pair.a.sent.remove());
+        pair.sendFromB(2);
+        pair.deliver();
+        assertEquals(1, pair.a.delivered.size());
+    }
+
+    @Test
     void onlyAHandshakeWithTheNewKeyCounts() {
         pair.at(1_000_000_000);
         follow(pair.a, pair.b.key());

@@ -144,8 +144,8 @@ final class SimWitness {
     void ticked(SimNode node) {
         int peers = network.nodes.size() - 1;
         int indices = node.device().indices().size();
-        // three slots, one lingering, one handshake
-        check(indices <= 5 * peers, node + " holds " + indices + " indices");
+        // three slots, the heard and the superseded session, one handshake
+        check(indices <= 6 * peers, node + " holds " + indices + " indices");
     }
 
     // --- checks
