@@ -48,7 +48,7 @@ final class ApiSamples {
         return switch (plain.getSimpleName()) {
             case "String" -> "sample-" + field;
             case "boolean" -> true;
-            case "int" -> field.length();
+            case "int", "Integer" -> field.length();
             case "long", "Long" -> (1L << 40) + field.length();
             default -> throw new IllegalArgumentException(plain.getName());
         };

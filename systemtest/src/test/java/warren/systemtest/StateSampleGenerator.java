@@ -4,10 +4,12 @@ package warren.systemtest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 import warren.control.TrustRequest;
 import warren.lab.WarrenNode;
 
@@ -29,6 +31,41 @@ final class StateSampleGenerator {
             }
             """;
 
+    /// The same for a Docker lease, an interrupted join and a node migrated from format 1.
+    private static final String LATER_FILES =
+            """
+            import warren.agent.container.*;
+            import warren.agent.invitation.Redeemer;
+            import warren.agent.store.*;
+
+            void main(String[] arguments) throws Exception {
+                var files = new NodeFiles(StateDirectory.open(Path.of("/var/lib/warren")));
+                var network = files.load().cluster().network();
+                var leases = Class.forName("warren.agent.container.Leases");
+                var create = leases.getDeclaredConstructors()[0];
+                var remember = leases.getDeclaredMethod("remember", Container.class);
+                var save = Redeemer.class.getDeclaredMethod("saveIdentity");
+                java.lang.reflect.AccessibleObject.setAccessible(
+                        new java.lang.reflect.AccessibleObject[] {create, remember, save}, true);
+
+                var address = warren.net.IpAddress.parse("10.100.0.77");
+                remember.invoke(
+                        create.newInstance(files.directory(), network),
+                        new Container(
+                                "id", ContainerNames.of("db"), Path.of("/"), null, address, "eth0"));
+                var redeemer =
+                        new Redeemer(
+                                new warren.agent.host.LinuxHost(null),
+                                files.directory(),
+                                Redeemer.parse(arguments[0]));
+                save.invoke(redeemer);
+                IO.println(redeemer.identity().id());
+                files.allowOverlap(true);
+                warren.agent.migration.Migration.run(
+                        new NodeFiles(StateDirectory.open(Path.of("/run/migrated"))));
+            }
+            """;
+
     @Test
     void format1() throws IOException {
         try (OldCluster cluster = new OldCluster("4000774")) {
@@ -47,29 +84,66 @@ final class StateSampleGenerator {
             WarrenNode node = cluster.b;
             node.ask(agent -> agent.trust(new TrustRequest("10.9.0.0/24", false)));
             node.stopAgent("TERM");
-            node.machine().write("/run/Write.java", OPTIONAL_FILES);
-            String jars = Path.of(cluster.launcher).resolveSibling("../lib/*").toString();
-            node.machine()
-                    .run(
-                            System.getProperty("java.home") + "/bin/java",
-                            "-cp",
-                            jars,
-                            "/run/Write.java")
-                    .orFail();
+            runWithRelease(cluster, node, OPTIONAL_FILES, "");
             save(cluster, node, "3e15212");
         }
+    }
+
+    @Test
+    void format2WithLaterFiles() throws IOException {
+        try (OldCluster cluster = new OldCluster("110ed4d3")) {
+            cluster.form("secret-rotation = 90d\n");
+            WarrenNode node = cluster.b;
+            node.warren("network", "create", "backend", "--internal").orFail();
+            String invitation = node.warren("invite", "--uses", "3").orFail().out().strip();
+            WarrenNode guest = new WarrenNode(cluster.lan.machine("guest", 5), cluster.launcher);
+            guest.machine().sh("ip addr add 192.168.0.6/24 dev eth0");
+            guest.startAgent();
+            guest.warrenReading(invitation, "join", "-", "--name", "guest").orFail();
+            node.awaitAlivePeers(2);
+            ObjectNode reported = (ObjectNode) node.json("status");
+            reported.put("time", Instant.now().toString()).put("invitation", invitation);
+            reported.set("invitations", node.json("invite", "list"));
+            reported.set("networks", node.json("network", "list"));
+            cluster.status.put(node, reported);
+            node.stopAgent("TERM");
+
+            Path format1 = Path.of("../agent/src/test/resources/state/4000774/b");
+            copyFiles(format1, node.machine().file("/run/migrated"));
+            reported.put("pendingJoin", runWithRelease(cluster, node, LATER_FILES, invitation));
+            save(cluster, node, "110ed4d3");
+            copyFiles(
+                    node.machine().file("/run/migrated"),
+                    Path.of("target/state/110ed4d3/migrated"));
+        }
+    }
+
+    private static String runWithRelease(
+            OldCluster cluster, WarrenNode node, String source, String argument) {
+        node.machine().write("/run/Write.java", source);
+        String java = System.getProperty("java.home") + "/bin/java";
+        String jars = Path.of(cluster.launcher).resolveSibling("../lib/*").toString();
+        return node.machine()
+                .run(java, "-cp", jars, "/run/Write.java", argument)
+                .orFail()
+                .out()
+                .strip();
     }
 
     private static void save(OldCluster cluster, WarrenNode node, String commit)
             throws IOException {
         Path target = Path.of("target/state", commit, node.machine().name());
+        copyFiles(node.machine().file("/var/lib/warren"), target);
+        Files.writeString(
+                Path.of(target + "-status.json"), cluster.status.get(node).toPrettyString() + "\n");
+    }
+
+    private static void copyFiles(Path source, Path target) throws IOException {
         Files.createDirectories(target);
-        try (Stream<Path> files = Files.list(node.machine().file("/var/lib/warren"))) {
+        try (Stream<Path> files = Files.list(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.write(target.resolve(file.getFileName()), Files.readAllBytes(file));
             }
         }
-        Files.writeString(
-                Path.of(target + "-status.json"), cluster.status.get(node).toPrettyString() + "\n");
     }
 }

@@ -36,7 +36,7 @@ final class FrozenStateTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"4000774, true", "3e15212, false"})
+    @CsvSource({"4000774, true", "3e15212, false", "110ed4d3, false"})
     void opensWhole(String commit, boolean flat) throws IOException {
         String sample = commit + "/b";
         JsonNode status = StateSamples.status(sample, "");
@@ -58,7 +58,7 @@ final class FrozenStateTest {
         assertTrue(node.own().isSignedFor(cluster.id()));
         assertEquals("b", node.settings().name());
         assertEquals("[192.168.0.3:51820]", node.settings().endpoints().toString());
-        assertEquals("[192.168.0.2:51821]", node.settings().seeds().toString());
+        assertEquals("192.168.0.2:51821", node.settings().seeds().getFirst().toString());
 
         assertEquals(List.of(3, 2, 1), node.secrets().stream().map(ClusterSecret::number).toList());
         assertEquals(
@@ -96,10 +96,12 @@ final class FrozenStateTest {
                         .toList());
     }
 
-    @Test
-    void format1KeepsItsPeers() throws IOException {
-        NodeFiles files = StateSamples.copy("4000774/b", directory);
+    @ParameterizedTest
+    @CsvSource({"4000774/b", "110ed4d3/migrated"})
+    void format1KeepsItsPeersAndItsFlatOverlay(String sample) throws IOException {
+        NodeFiles files = StateSamples.copy(sample, directory);
         Migration.run(files);
+        assertTrue(files.load().cluster().network().flat());
         Map<String, PendingPeer> peers = new TreeMap<>();
         files.pendingPeers(files.load().cluster().id()).forEach(it -> peers.put(it.name(), it));
 
