@@ -9,14 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 import warren.lab.Await;
 import warren.lab.Lan;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// The everyday events in a cluster of three nodes: forming it, and restarting each part and
@@ -27,7 +26,7 @@ import warren.lab.WarrenNode;
 ///     b 10.9.0.2 ─┼─ lan      containers ca 10.100.0.2, cb 10.100.0.3, cc 10.100.0.4
 ///     c 10.9.0.3 ─┘
 @Tag("root")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class ClusterTest {
     private static final String[] ADDRESS = {"10.100.0.2", "10.100.0.3", "10.100.0.4"};
     private static final String[] CONTAINER = {"ca", "cb", "cc"};

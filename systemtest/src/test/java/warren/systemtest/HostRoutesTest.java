@@ -9,11 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.NodeAddress;
 import warren.control.ControlClient;
@@ -21,13 +19,14 @@ import warren.control.Finding;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.Machine;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 import warren.net.IpAddress;
 
 /// A node whose host has a provider's routes and other VPNs. The steps run in order.
 @Tag("root")
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class HostRoutesTest {
     private static final String REMOTE = "10.100.1.10";
     @AutoClose private static Lan lan;

@@ -11,14 +11,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.control.PeerStatus;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// A larger cluster: it is formed, one node is killed, the network is cut in halves and healed, and
@@ -30,7 +27,7 @@ import warren.lab.WarrenNode;
 /// before.
 @Tag("root")
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class ManyNodesTest {
     private static final int COUNT = Integer.getInteger("warren.nodes", 6);
 
@@ -49,7 +46,6 @@ final class ManyNodesTest {
 
     private static final NodeTable TABLE = new NodeTable(COUNT);
     private static NodeGroup group;
-    private static int stepsDone;
 
     @BeforeAll
     static void plugAll() {
@@ -64,13 +60,6 @@ final class ManyNodesTest {
         TABLE.print();
     }
 
-    /// After a failed step the next ones prove nothing and take minutes.
-    @BeforeEach
-    void theStepBeforeWasDone(TestInfo step) {
-        int order = step.getTestMethod().orElseThrow().getAnnotation(Order.class).value();
-        assertEquals(order - 1, stepsDone, "the step before failed");
-    }
-
     @Test
     @Order(1)
     void allSeeAllAfterTheLastJoin() {
@@ -80,7 +69,6 @@ final class ManyNodesTest {
         TABLE.took("all see all after the last join", group.awaitAllSeeAll());
         group.attachContainers();
         group.awaitPings(ALL, ALL);
-        stepsDone++;
     }
 
     @Test
@@ -94,7 +82,6 @@ final class ManyNodesTest {
         group.attach(COUNT - 1);
         group.awaitAllSeeAll();
         group.awaitPings(ALL, ALL);
-        stepsDone++;
     }
 
     @Test
@@ -119,7 +106,6 @@ final class ManyNodesTest {
         group.awaitAllSeeAll();
         TABLE.took("it is back for all", Duration.ofNanos(System.nanoTime() - start));
         group.awaitPings(ALL, ALL);
-        stepsDone++;
     }
 
     @Test
@@ -151,14 +137,12 @@ final class ManyNodesTest {
         group.healHalves();
         TABLE.took("healed halves see all", group.awaitAllSeeAll());
         group.awaitPings(ALL, ALL);
-        stepsDone++;
     }
 
     @Test
     @Order(5)
     void measuresAnIdleCluster() throws InterruptedException {
         watch();
-        stepsDone++;
     }
 
     @Test
@@ -173,7 +157,6 @@ final class ManyNodesTest {
         for (int i : ALL) {
             assertEquals(group.containerOf(i), NodeGroup.address(group.nodes().get(i)));
         }
-        stepsDone++;
     }
 
     @Test
@@ -182,7 +165,6 @@ final class ManyNodesTest {
         for (WarrenNode node : group.nodes()) {
             assertFalse(node.log().contains("Exception"), node::log);
         }
-        stepsDone++;
     }
 
     /// Observes the idle cluster, and records what a node costs.

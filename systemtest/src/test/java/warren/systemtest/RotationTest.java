@@ -9,20 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 import warren.control.SecretStatus;
 import warren.lab.Lan;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// Rotates the secret, evicts a node that then tries to come back, and lets a node leave. All steps
 /// use one cluster of four, in order.
 @Tag("root")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class RotationTest {
     @AutoClose private static Lan lan;
     private static final List<WarrenNode> NODES = new ArrayList<>();

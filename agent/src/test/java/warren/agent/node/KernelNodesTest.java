@@ -14,12 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.agent.Eventually;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterId;
@@ -33,6 +31,7 @@ import warren.lab.Capture;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.Running;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 import warren.net.IpPrefix;
 
@@ -44,7 +43,7 @@ import warren.net.IpPrefix;
 @Tag("kernel")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 class KernelNodesTest {
     private static final Pattern LOSS =
             Pattern.compile("([0-9]+) packets transmitted, ([0-9]+) received");
