@@ -43,16 +43,16 @@ import warren.cluster.secret.Rotation;
 final class EvictedNodeTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
-    /// More with `-Dwarren.seeds=5000`: a quarter of a second each.
+    /// The number of clusters, which take a quarter of a second each.
     private static final int SEEDS = Integer.getInteger("warren.seeds", 10);
 
-    /// The first seed: with `-Dwarren.firstSeed=7 -Dwarren.seeds=7` it is the only one.
-    private static final int FIRST = Integer.getInteger("warren.firstSeed", 1);
+    /// The first seed: with `-Dwarren.seeds=1` it is the only one.
+    private static final long FIRST = Long.getLong("warren.seed", 1);
 
     @Test
     void whateverAnEvictedNodeDoesItStaysOutAndTheMembersStayTogether() {
         int misled = 0;
-        for (int seed = FIRST; seed <= SEEDS; seed++) {
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             misled += new Run(seed).play();
         }
         System.out.println(SEEDS + " clusters, " + misled + " misled members stayed apart");
