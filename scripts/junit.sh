@@ -8,6 +8,12 @@ root=${root:?}
 junit_console=(-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djazzer.hooks=false
     org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors)
 
+# dry_run CLASS_PATH REPORTS JUNIT_OPTION...: reports the selected tests without running them.
+dry_run() {
+    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$1" "${junit_console[@]}" "${@:3}" \
+        --config junit.platform.execution.dryRun.enabled=true --details none --reports-dir "$2"
+}
+
 # list_tests OUTCOME REASON TAG_EXPRESSION MODULE...: records each matching test, found by a dry run, with this outcome.
 list_tests() {
     local outcome=$1 reason=$2 tags=$3 module path='' scan=() reports
@@ -18,22 +24,44 @@ list_tests() {
         scan+=("--scan-class-path=$root/$module/target/test-classes")
     done
     reports=$(mktemp -d "${results:?}/list.XXXX")
-    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "${path%:}" "${junit_console[@]}" "${scan[@]}" --include-tag "$tags" \
-        --config junit.platform.execution.dryRun.enabled=true --details none --reports-dir "$reports" || return
+    dry_run "${path%:}" "$reports" "${scan[@]}" --include-tag "$tags" || return
     [[ -s $reports/TEST-junit-jupiter.xml ]] || return
     awk -v listed_as="$outcome" -v listed_reason="$reason" -f "$root/scripts/read-report.awk" \
         "$reports/TEST-junit-jupiter.xml" | append_results
 }
 
+# test_classes MODULE REGEX: prints the full names of the module's test classes whose source matches.
+test_classes() {
+    [[ -d $root/$1/src/test/java ]] || return 0
+    (cd "$root/$1/src/test/java" && grep -rlE --include='*Test.java' -- "$2" warren | sed 's/[.]java$//; s,/,.,g' | sort)
+}
+
+# test_methods MODULE CLASS: prints the names of its tests that run outside a guest.
+test_methods() {
+    local reports
+    reports=$(mktemp -d "$results/list.XXXX")
+    dry_run "$(class_path "$1")" "$reports" --select-class "$2" --exclude-tag 'kernel | soak' >&2
+    awk -f "$root/scripts/read-report.awk" "$reports/TEST-junit-jupiter.xml" | cut -f 3 | sed 's/[([].*//; s/.*#//' | sort -u
+}
+
 # run_classes VARIANT MODULE CLASS...: runs classes of the module's top-level package.
 run_classes() {
+    local variant=$1 module=$2
+    shift 2
+    run_junit "$variant" "$module" "${@/#/--select-class=warren.$module.}"
+}
+
+# run_junit VARIANT MODULE JUNIT_OPTION...
+run_junit() {
     local variant=$1 module=$2 reports
     shift 2
     reports=$(mktemp -d "$results/run.XXXX")
-    say "running $* with $variant"
-    (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -cp "$(class_path "$module")" -Dwarren.seed="${WARREN_SEED:?}" \
-        -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" --fail-if-no-tests --details testfeed \
-        "${@/#/--select-class=warren.$module.}" --reports-dir "$reports")
+    if [[ $module == systemtest ]]; then # as in its pom.xml: these JVMs end before the optimizing compiler pays off
+        local -x WARREN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly'
+    fi
+    (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -ea -cp "$(class_path "$module")" -Dwarren.seed="${WARREN_SEED:?}" \
+        -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
+        --fail-if-no-tests --details testfeed --exclude-tag kernel "$@" --reports-dir "$reports")
     record_console_run $? "$variant" "$reports"
 }
 

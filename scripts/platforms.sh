@@ -26,27 +26,25 @@ nft_directory() {
 nft_tests() {
     local nft
     nft=$(nft_directory "$1") || return
-    PATH=$nft:$PATH WARREN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly' \
-        run_classes "nft of $1" systemtest GuardedOverlayTest VxlanTest
+    PATH=$nft:$PATH run_classes "nft of $1" systemtest GuardedOverlayTest VxlanTest
 }
 
 # docker_tests VERSION: the system tests that use Docker, with a version that systemtest/docker-programs offers.
 docker_tests() {
     local classes
-    mapfile -t classes < <(cd "$root/systemtest/src/test/java/warren/systemtest" && grep -lE 'new Docker(Cluster)?[(]' -- *Test.java)
-    docker_version=$1 run_classes "Docker $1" systemtest "${classes[@]%.java}"
+    mapfile -t classes < <(test_classes systemtest 'new Docker(Cluster)?[(]')
+    docker_version=$1 run_junit "Docker $1" systemtest "${classes[@]/#/--select-class=}"
 }
 
 # kernel_tests SUITE [JUNIT_OPTION...]: the tests tagged `kernel`, in a guest with the suite's kernel and nft.
 kernel_tests() {
-    local suite=$1 shared=${results:?}/guest-$1 log=$results/guest-$1.log variant='' started=$SECONDS status
+    local suite=$1 shared=${results:?}/guest-$1 log=$results/guest-$1.log variant='' status
     shift
     [[ $suite == "$default_suite" ]] || variant="kernel of $suite"
     mkdir -p "$shared"
-    say "starting the $suite guest; its output is in $log"
+    say "the output of the $suite guest is in $log"
     (run_guest "$suite" "$shared" "$@") >"$log" 2>&1
     status=$?
-    say "the $suite guest took $((SECONDS - started)) s"
     ((status == 0)) || tail -n 100 "$log" >&2
     if grep -aq 'guest: Linux' "$log"; then
         record_console_run "$status" "$variant" "$shared"
@@ -62,7 +60,7 @@ run_guest() {
     ((EUID == 0)) || die "the guest needs root"
     nft=$(nft_directory "$suite") || return
     # Scanning the class path is slow under emulation.
-    mapfile -t classes < <(cd "$root/agent/src/test/java" && grep -rlF '@Tag("kernel")' warren | sed 's/[.]java$//; s,/,.,g' | sort)
+    mapfile -t classes < <(test_classes agent '@Tag[(]"kernel"[)]')
     WARREN_GUEST_SUITE=$suite "$root/systemtest/guest" "$shared" \
         env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="${guest_jvm_flags[*]}" \
         "$JAVA_HOME/bin/java" "${guest_jvm_flags[@]}" -cp "$(class_path agent)" -Dwarren.seed="${WARREN_SEED:?}" \

@@ -9,20 +9,37 @@ results=$root/target/test-results
 
 in_ci() { [[ ${CI:-false} != false ]]; }
 
+# Prints the seed for CI: each commit tries another one, and a rerun of a commit repeats it. Without Git it is 1.
+commit_seed() {
+    local commit
+    commit=$(git -C "$root" rev-parse HEAD 2>/dev/null) || commit=0
+    echo $((16#${commit:0:7} + 1))
+}
+
+# progress TEXT: prints it with the time since the run began.
+progress() { say "$(printf '[%d:%02d]' $(((SECONDS - run_began) / 60)) $(((SECONDS - run_began) % 60))) $1"; }
+
 # counted COMMAND...: runs a command that records results, then prints the summary. The summary decides the exit status.
 counted() {
-    local started=$SECONDS
-    ! in_ci || : "${WARREN_SEED:=1}"
+    local run_began=$SECONDS
+    ! in_ci || : "${WARREN_SEED:=$(commit_seed)}"
     : "${WARREN_SEED:=$((RANDOM * 32768 + RANDOM + 1))}"
     # libFuzzer takes 0 as a request for a random seed.
     [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits"
     rm -rf "$results"
     mkdir -p "$results"
-    touch "$results/results.tsv"
+    touch "$results/results.tsv" "$results/times.tsv"
     say "WARREN_SEED=$WARREN_SEED"
     ("$@") || grep -q ^failed "$results/results.tsv" || record failed '' "test run" "ended early"
-    say "took $((SECONDS - started)) s with WARREN_SEED=$WARREN_SEED"
+    print_slowest_classes >&2
+    say "took $((SECONDS - run_began)) s with WARREN_SEED=$WARREN_SEED"
     awk -f "$root/scripts/count-results.awk" "$results/results.tsv"
+}
+
+print_slowest_classes() {
+    [[ -s $results/times.tsv ]] || return 0
+    echo "The slowest test classes:"
+    sort -rn "$results/times.tsv" | awk -F '\t' 'NR <= 10 { printf "%6d s  %s\n", $1, $2 }'
 }
 
 # Concurrent jobs share the file, so each appends under a lock.
@@ -36,7 +53,8 @@ record_reports() {
     local variant=$1 report
     shift
     for report; do
-        [[ ! -e $report ]] || awk -v variant="$variant" -f "$root/scripts/read-report.awk" "$report" | append_results
+        [[ ! -e $report ]] ||
+            awk -v variant="$variant" -v times="$results/times.tsv" -f "$root/scripts/read-report.awk" "$report" | append_results
     done
 }
 
@@ -47,9 +65,25 @@ record_unavailable() {
 
 # step NAME COMMAND...: records a failure if the command fails.
 step() {
-    ("${@:2}") && return
-    record failed '' "$1" "exit status $?"
+    local began=$SECONDS status=0
+    progress "started: $1"
+    ("${@:2}") || status=$?
+    progress "finished: $1, in $((SECONDS - began)) s with exit status $status"
+    ((status != 0)) || return 0
+    record failed '' "$1" "exit status $status"
     return 1
+}
+
+# concurrently FUNCTION...: runs each in a job of its own, and waits for all of them.
+concurrently() {
+    local job jobs=()
+    trap 'trap - TERM; kill 0' INT # background jobs ignore Ctrl-C
+    for job; do
+        "$job" &
+        jobs+=($!)
+    done
+    # Status 1 is a failure that `step` has recorded.
+    for job in "${jobs[@]}"; do wait "$job" || (($? == 1)) || record failed '' "background job" killed; done
 }
 
 # check NAME COMMAND...: counts a command as one test.

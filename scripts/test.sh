@@ -7,12 +7,12 @@ root=${root:?}
 
 # test_command [--all] [MODULE] [MAVEN_ARG...]
 test_command() {
-    local all='' excluded_tags=(long)
+    local all='' excluded_tags=(long soak)
     if [[ ${1:-} == --all ]]; then
-        all=yes excluded_tags=()
+        all=yes excluded_tags=(soak)
         shift
-        set -- "$@" -Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 \
-            -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10
+        set -- "$@" -Dwarren.seeds=100 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 \
+            -Dwarren.containers=25 -Dwarren.paths=50
     fi
     ((EUID == 0)) || excluded_tags+=(root)
     ready_for_tests
@@ -58,56 +58,47 @@ test_module() {
 }
 
 test_project() {
-    local modules
+    local modules maven_arguments
     if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
     if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
-    set -- -Dspotless.check.skip=true "$@" # the build has checked the format
+    maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    if [[ $all ]]; then
-        step Maven maven_tests "$@"
-        step "${default_suite:?} guest" kernel_tests "$default_suite"
-        step fuzzing brief_fuzz ''
-    else
-        test_concurrently "$@"
-    fi
-    test_matrix
+    concurrently system_lane module_lane guest_lane
 }
 
-# System tests mostly wait, so the CPU-bound tests run beside them at a lower priority.
-test_concurrently() {
-    local job jobs=()
-    trap 'trap - TERM; kill 0' INT # background jobs ignore Ctrl-C
-    step "$default_suite guest" kernel_tests "$default_suite" --exclude-tag long &
-    jobs+=($!)
-    step fuzzing low_priority brief_fuzz 'DatagramFuzzTest#deviceTakesAnyDatagram$' &
-    jobs+=($!)
-    step "Maven (modules)" low_priority maven_tests -pl '!systemtest' "$@" &
-    jobs+=($!)
-    step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "$@"
-    # Status 1 is a failure that `step` has recorded.
-    for job in "${jobs[@]}"; do wait "$job" || (($? == 1)) || record failed '' "background job" killed; done
+# System tests mostly wait for timers and processes. The other two lanes are CPU-bound, and run at a lower priority.
+system_lane() {
+    local suite
+    step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
+    for suite in "${debian_suites[@]:?}"; do only_with_all step "nft of $suite" nft_tests "$suite"; done
+    only_with_all step "Docker 20.10" docker_tests 20.10
 }
 
-low_priority() {
-    renice -n 5 "$BASHPID" >/dev/null
-    "$@"
-}
-
-test_matrix() {
-    local setting suite
+module_lane() {
+    local setting
+    lower_priority
+    step "Maven (modules)" maven_tests -pl '!systemtest' "${maven_arguments[@]}"
     for setting in WARREN_AEAD=jce WARREN_AEAD=libcrypto WARREN_AEAD=ipsec-mb WARREN_OFFLOADS=none; do
         only_with_all step "tunnel with $setting" tunnel_tests "$setting"
     done
-    for suite in "${debian_suites[@]:?}"; do
-        only_with_all step "nft of $suite" nft_tests "$suite"
-        [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite"
-    done
-    only_with_all step "Docker 20.10" docker_tests 20.10
     only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"
     package_tests
 }
+
+guest_lane() {
+    local suite options=(--exclude-tag long) fuzz_target='DatagramFuzzTest#deviceTakesAnyDatagram$'
+    [[ ! $all ]] || options=() fuzz_target=''
+    lower_priority
+    step "${default_suite:?} guest" kernel_tests "$default_suite" "${options[@]}"
+    for suite in "${debian_suites[@]}"; do
+        [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite" --exclude-tag long
+    done
+    step fuzzing brief_fuzz "$fuzz_target"
+}
+
+lower_priority() { renice -n 5 "$BASHPID" >/dev/null; }
 
 # A distribution's JDK would tie the packages to this machine's glibc.
 portable_packages() {
@@ -143,7 +134,7 @@ tunnel_tests() {
 
 # integration_command [MAVEN_ARG...]
 integration_command() {
-    local excluded_tags=()
+    local excluded_tags=(soak)
     ready_for_tests
     rm -rf "$root"/*/target/surefire-reports
     step Maven maven_tests -Dgroups=root "$@"

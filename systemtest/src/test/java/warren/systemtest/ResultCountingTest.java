@@ -2,10 +2,13 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,14 +145,73 @@ final class ResultCountingTest {
     }
 
     @Test
-    void theSeedIsFixedInCi() {
+    void eachCommitHasItsOwnSeedInCi() {
+        git("init");
+        git("commit", "--allow-empty", "--message=first");
+        String first = run("echo $WARREN_SEED").out();
+        assertEquals(first, run("echo $WARREN_SEED").out());
+        git("commit", "--allow-empty", "--message=second");
+        assertNotEquals(first, run("echo $WARREN_SEED").out());
+    }
+
+    @Test
+    void theSeedIsOneInCiWithoutGit() {
         assertSummary("check seed test $WARREN_SEED = 1", 0, "1 passed, 0 failed, 0 skipped");
     }
 
+    @Test
+    void theTenSlowestClassesArePrinted() throws IOException {
+        Files.writeString(
+                root.resolve("surefire.xml"),
+                "<testsuite name=\"SlowSetup\" time=\"100.2\"><testcase name=\"a\" classname=\"SlowSetup\" time=\"0.1\"/></testsuite>");
+        StringBuilder console =
+                new StringBuilder("<testsuite name=\"JUnit Jupiter\" time=\"999\">");
+        StringBuilder expected =
+                new StringBuilder("The slowest test classes:\n   100 s  SlowSetup\n");
+        for (int i = 12; i > 0; i--) {
+            console.repeat(
+                    "<testcase name=\"a\" classname=\"C%d\" time=\"%d\"/>".formatted(i, i), 2);
+            expected.append(i > 3 ? "%6d s  C%d [old]\n".formatted(2 * i, i) : "");
+        }
+        Files.writeString(root.resolve("console.xml"), console + "</testsuite>");
+        assertEquals(
+                expected.toString(),
+                run("record_reports '' surefire.xml; record_reports old console.xml").err());
+    }
+
+    @Test
+    void aKilledJobFailsAndTheOthersFinish() {
+        assertSummary(
+                "dies() { kill -9 $BASHPID; }; passes() { check ok true; }; concurrently dies passes",
+                1,
+                "FAILED background job: killed",
+                "1 passed, 1 failed, 0 skipped");
+    }
+
+    private void git(String... arguments) {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "git",
+                                "-C",
+                                root.toString(),
+                                "-c",
+                                "user.name=test",
+                                "-c",
+                                "user.email=test@example.org",
+                                "-c",
+                                "commit.gpgSign=false"));
+        line.addAll(List.of(arguments));
+        Command.run(line.toArray(String[]::new)).orFail();
+    }
+
+    private Command.Result run(String script) {
+        return Command.run(
+                "bash", "-c", HARNESS, "bash", root.toString(), String.valueOf(ci), script);
+    }
+
     private void assertSummary(String script, int exit, String... lines) {
-        Command.Result result =
-                Command.run(
-                        "bash", "-c", HARNESS, "bash", root.toString(), String.valueOf(ci), script);
+        Command.Result result = run(script);
         assertEquals(String.join("\n", lines) + "\n", result.out(), result.err());
         assertEquals(exit, result.exit());
     }

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+#
+# The checks that take too long for `./dev test --all`. Sourced by ./dev.
+
+root=${root:?}
+
+soaks=(seeds alone large kernels)
+
+# soak_command [SOAK [REGEX]]: the expression selects classes for `seeds` and `alone`.
+soak_command() {
+    local soak selected=("${1:-${soaks[@]}}")
+    for soak in "${selected[@]}"; do
+        [[ " ${soaks[*]} " == *" $soak "* ]] || die "unknown soak $soak; choose from: ${soaks[*]}"
+    done
+    ready_for_tests
+    step build build -DskipTests || return
+    for soak in "${selected[@]}"; do step "soak $soak" "soak_$soak" "${2:-}"; done
+}
+
+# soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
+soak_seeds() {
+    local module classes seed first=${WARREN_SEED:?}
+    for module in $(all_modules); do
+        mapfile -t classes < <(test_classes "$module" '"warren[.]seed"' | grep -E -- "$1")
+        ((${#classes[@]} > 0)) || continue
+        for ((seed = first; seed < first + 50; seed++)); do
+            WARREN_SEED=$seed step "$module with seed $seed" \
+                run_junit "seed $seed" "$module" --exclude-tag soak "${classes[@]/#/--select-class=}"
+        done
+    done
+    return 0
+}
+
+# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture.
+soak_alone() {
+    local module class method
+    for module in $(all_modules); do
+        for class in $(test_classes "$module" '@BeforeAll|PER_CLASS' | grep -E -- "$1"); do
+            for method in $(test_methods "$module" "$class"); do
+                step "$class#$method" run_junit alone "$module" --select-class "$class" --include-methodname ".*#$method"
+            done
+        done
+    done
+    return 0
+}
+
+# The simulations and crowds at full size.
+soak_large() {
+    # shellcheck disable=SC2034 # maven_tests reads it
+    local excluded_tags=() classes
+    classes=$(for module in $(all_modules); do
+        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes)"'
+    done | paste -sd,)
+    rm -rf "$root"/*/target/surefire-reports
+    step Maven maven_tests -Dtest="$classes" -Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.paths=100 -Dwarren.nats=2 \
+        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10
+    record_reports '' "$root"/*/target/surefire-reports/TEST-*.xml
+}
+
+# The long guest tests on the kernels where `--all` leaves them out.
+soak_kernels() {
+    local suite
+    for suite in "${debian_suites[@]:?}"; do
+        [[ $suite == "${default_suite:?}" ]] || step "$suite guest" kernel_tests "$suite"
+    done
+    return 0
+}
