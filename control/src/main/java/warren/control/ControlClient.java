@@ -75,6 +75,11 @@ public final class ControlClient {
         return Message.read(SecretStatus.class, http.get("/v1/secret", QUICK));
     }
 
+    /// The unreachable members that lack the newest secret. Agents before this route answer 404.
+    public List<LaggingNode> laggingNodes() throws IOException {
+        return Message.readList(LaggingNode.class, http.get("/v1/secret/lagging", QUICK));
+    }
+
     public SecretStatus rotate() throws IOException {
         return Message.read(
                 SecretStatus.class, http.post("/v1/secret/rotate", new byte[0], PATIENT));
