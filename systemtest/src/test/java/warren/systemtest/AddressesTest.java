@@ -15,16 +15,15 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 import warren.control.AddressPrefix;
 import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Lan;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// Which node gets which address: one in another node's block, one that is in use, and one that
@@ -35,7 +34,7 @@ import warren.lab.WarrenNode;
 ///     c 10.9.0.3 ─┘
 @Tag("root")
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class AddressesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String BOTH_WANT = "10.100.0.50";

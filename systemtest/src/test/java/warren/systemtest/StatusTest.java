@@ -6,21 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.control.PeerCount;
 import warren.control.Status;
 import warren.lab.Command;
 import warren.lab.Lan;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// `warren status` reports each problem, and no longer does once it is fixed. All steps use one
 /// cluster, in order: each leaves it whole.
 @Tag("root")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class StatusTest {
     private static final String STATE = "/var/lib/warren/identity";
 
