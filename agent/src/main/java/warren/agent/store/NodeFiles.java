@@ -114,6 +114,26 @@ public final class NodeFiles {
     ///
     /// @throws IOException naming the file that is missing or damaged; no file is changed
     public @Nullable SavedNode load() throws IOException {
+        return load(() -> read(TUNNEL_KEY, NodeFiles::tunnelKey));
+    }
+
+    /// Whether the WireGuard key is missing or damaged, and the node would load with another.
+    ///
+    /// @throws IOException like [#load], for the other files
+    public boolean lacksOnlyTunnelKey() throws IOException {
+        try {
+            PrivateKey _ = read(TUNNEL_KEY, NodeFiles::tunnelKey);
+            return false;
+        } catch (ProblemException _) {
+            return load(() -> new PrivateKey(new byte[32])) != null;
+        }
+    }
+
+    private interface KeySource {
+        PrivateKey get() throws IOException;
+    }
+
+    private @Nullable SavedNode load(KeySource tunnelKey) throws IOException {
         refuseNewer();
         byte[] file = directory.read(RECORDS);
         if (file == null) {
@@ -136,7 +156,7 @@ public final class NodeFiles {
         }
         return new SavedNode(
                 identity,
-                read(TUNNEL_KEY, NodeFiles::tunnelKey),
+                tunnelKey.get(),
                 secrets().secrets(),
                 read(SETTINGS, NodeSettings::parse),
                 records.cluster().withFlatNetwork(isFlat(records.cluster().id())),
