@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
 import warren.net.IpAddress;
@@ -43,14 +44,26 @@ public record AddressUse(
             AddressPlan.Conflict conflict,
             Collection<Member> members,
             UnaryOperator<String> title) {
-        return ProblemCode.ADDRESS_CONFLICT.of(
+        String start =
                 "container "
                         + title.apply(conflict.container())
                         + " has an address conflict: node "
-                        + name(conflict.winner(), members)
-                        + " also uses "
-                        + conflict.address(),
-                "detach it and attach it again");
+                        + name(conflict.winner(), members);
+        boolean dead =
+                members.stream()
+                        .anyMatch(
+                                it ->
+                                        it.id().equals(conflict.winner())
+                                                && it.state() == MemberState.DEAD);
+        return dead
+                ? ProblemCode.ADDRESS_CONFLICT
+                        .of(
+                                start + ", which is dead, owns " + conflict.address(),
+                                "give the container another address, or release that node's addresses")
+                        .withCommand("warren forget " + conflict.winner())
+                : ProblemCode.ADDRESS_CONFLICT.of(
+                        start + " also uses " + conflict.address(),
+                        "detach it and attach it again");
     }
 
     /// The node's name, followed by its id because two nodes may have the same name.

@@ -2,10 +2,13 @@
 package warren.agent.kernel;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Route;
 import warren.linux.sysctl.LinkSetting;
+import warren.net.IpPrefix;
 
 /// How Warren's part of the network stack should be. Immutable.
 ///
@@ -46,8 +49,15 @@ public record Wish(
         final List<Route> routes = new ArrayList<>();
         final List<VxlanPeer> peers = new ArrayList<>();
 
+        /// Of two routes with the same destination and metric, keeps the later one. The kernel
+        /// holds
+        /// only one, so each pass would replace one with the other.
         Wish build() {
-            return new Wish(links, settings, addresses, routes, peers);
+            record Key(IpPrefix destination, int priority) {}
+            Map<Key, Route> unique = new LinkedHashMap<>();
+            routes.forEach(
+                    route -> unique.put(new Key(route.destination(), route.priority()), route));
+            return new Wish(links, settings, addresses, List.copyOf(unique.values()), peers);
         }
     }
 }

@@ -227,6 +227,15 @@ class NodeNetworkTest {
         assertEquals(List.of("link eth0 mtu 1500 up"), up);
     }
 
+    /// The records lag behind the local containers while a conflict is being resolved.
+    @Test
+    void aLocalContainerKeepsItsRouteIfAPeerIsListedWithTheSameAddress() throws IOException {
+        List<String> same = List.of("10.100.4.2/32", "fd22::a64:402/128");
+        apply(network(same, true));
+        assertEquals(List.of(), changes(network(same, true)));
+        assertEquals(port.name(), kernel.route(IpAddress.parse("10.100.4.2")));
+    }
+
     @Test
     void aStaleAddressOnTheTunnelGoes() throws IOException {
         kernel.assign(tunnel, "10.100.9.9/32");

@@ -38,7 +38,7 @@ import warren.net.IpPrefix;
 /// compares [#claims()] with the node's published record, publishes a newer one if they differ, and
 /// saves [#toBytes()].
 ///
-/// If two nodes claim the same block or the same single address, the better [Right] wins. A single
+/// [AddressOwners] decides between overlapping claims, as it does for routing. A single
 /// address inside another node's block is no conflict: the block's owner skips it. Only if the
 /// owner has given that very address to a container does it claim it as a single address too, with
 /// the block's age; then the two single claims are compared.
@@ -151,6 +151,31 @@ public final class AddressPlan {
         return plan;
     }
 
+    /// Takes over the claims of this node's last record, after the saved plan was lost. They keep
+    /// their age.
+    public void restoreClaims(List<Claim> published) {
+        for (Claim claim : published) {
+            if (!claim.asked() && network.admits(claim)) {
+                claims.put(claim.prefix(), new Own(claim.lamport(), 0, true));
+                lamport = Math.max(lamport, claim.lamport());
+            }
+        }
+    }
+
+    /// Records an address that a container already has, and takes it from any other name. The next
+    /// [#resolve] claims it or reports a conflict.
+    ///
+    /// @return whether the plan changed
+    public boolean adopt(String name, IpAddress address) {
+        if (address.equals(allocations.get(name))) {
+            return false;
+        }
+        allocations.values().remove(address);
+        allocations.put(name, address);
+        claims.computeIfPresent(IpPrefix.of(address), (_, own) -> new Own(own.lamport, 0, true));
+        return true;
+    }
+
     /// Keeps away from the addresses of members that have no current record.
     public void avoid(Supplier<List<PendingPeer>> peers) {
         pending = peers;
@@ -173,6 +198,7 @@ public final class AddressPlan {
                     : refused(name + " has the address " + held + " already");
         }
         OthersClaims claimed = claimsOf(others);
+        dropLost(claimed);
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
                 : allocateGiven(name, wanted, claimed, nowNanos);
@@ -193,7 +219,9 @@ public final class AddressPlan {
                     ? new Allocation.Given(held)
                     : refused(name + " has the address " + held + " already");
         }
-        return allocateAny(name, within, claimsOf(others), nowNanos);
+        OthersClaims claimed = claimsOf(others);
+        dropLost(claimed);
+        return allocateAny(name, within, claimed, nowNanos);
     }
 
     /// Chooses a free address in this node's usable blocks, without allocating it.
@@ -272,15 +300,13 @@ public final class AddressPlan {
         }
     }
 
-    /// Compares our claims with those of the nodes present. Gives up claims that others win, and
+    /// Compares our claims with those of the other nodes. Gives up claims that others win, and
     /// keeps addresses in use as single claims. Returns the addresses that are in use on both
     /// sides.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
         OthersClaims claimed = claimsOf(others);
         observe(claimed);
-        for (OthersClaims.Theirs theirs : claimed.present()) {
-            resolve(theirs.claim(), theirs.member().id());
-        }
+        dropLost(claimed);
         dropUnused(nowNanos);
         releaseEmpty(nowNanos);
         return cover(claimed);
@@ -289,12 +315,21 @@ public final class AddressPlan {
     /// The claims for our record: first the real ones, then the questions, and no more than a
     /// record can hold.
     public List<Claim> claims() {
-        List<Claim> result = new ArrayList<>();
-        claims.forEach((prefix, own) -> result.add(own.claim(prefix)));
+        List<Claim> result = allClaims();
         result.sort(Comparator.comparing(Claim::asked).thenComparing(Claim::prefix));
         return result.size() <= NodeContent.MAX_CLAIMS
                 ? result
                 : List.copyOf(mostImportant(result));
+    }
+
+    private List<Claim> allClaims() {
+        List<Claim> all = new ArrayList<>();
+        claims.forEach((prefix, own) -> all.add(own.claim(prefix)));
+        return all;
+    }
+
+    private AddressOwners owners(OthersClaims others) {
+        return AddressOwners.of(network, self, allClaims(), others.members());
     }
 
     /// Addresses in use that do not fit into the record, for example after the loss of several full
@@ -375,6 +410,10 @@ public final class AddressPlan {
         if (problem != null) {
             return refused(problem);
         }
+        NodeId holder = owners(others).holder(IpPrefix.of(wanted));
+        if (holder != null && !holder.equals(self)) {
+            return others.inUse(wanted, holder);
+        }
         Own covering = covering(wanted);
         if (covering == null) {
             Allocation.Refused full = recordFull(IpPrefix.of(wanted), others);
@@ -408,14 +447,10 @@ public final class AddressPlan {
         IpPrefix single = IpPrefix.of(wanted);
         Own mine = claims.get(single);
         Right right = mine == null ? null : right(single, mine);
-        OthersClaims.Theirs better = others.better(single, right, true);
-        return better == null
+        OthersClaims.Theirs rival = others.betterTentative(single, right);
+        return rival == null
                 ? null
-                : wanted
-                        + (better.claim().asked()
-                                ? " is being claimed by node "
-                                : " is in use on node ")
-                        + better.member().record().name();
+                : wanted + " is being claimed by node " + rival.member().record().name();
     }
 
     private Allocation give(String name, IpAddress address) {
@@ -523,52 +558,48 @@ public final class AddressPlan {
     }
 
     private @Nullable Own covering(IpAddress address) {
+        Map.Entry<IpPrefix, Own> around = claimAround(address);
+        return around == null ? null : around.getValue();
+    }
+
+    /// Our block that contains the address, or else our single claim to it.
+    private Map.@Nullable Entry<IpPrefix, Own> claimAround(IpAddress address) {
         for (Map.Entry<IpPrefix, Own> entry : claims.entrySet()) {
             if (entry.getKey().contains(address)) {
-                return entry.getValue();
+                return entry;
             }
         }
         return null;
     }
 
-    /// Compares one claim of another node with ours.
-    private void resolve(Claim theirs, NodeId other) {
-        Right right = Right.of(theirs, other);
-        for (Map.Entry<IpPrefix, Own> entry : List.copyOf(claims.entrySet())) {
-            IpPrefix mine = entry.getKey();
-            Own own = entry.getValue();
-            if (!mine.overlaps(theirs.prefix())) {
-                continue;
-            }
-            if (mine.isSingle() == theirs.prefix().isSingle()) {
-                if (right.beats(right(mine, own))) {
-                    giveUp(mine, own.lamport);
-                }
-            } else if (theirs.prefix().isSingle()
-                    && allocations.containsValue(theirs.prefix().address())) {
-                Own single = new Own(own.lamport, 0, true);
-                // in use here too: compare two single claims
-                claims.putIfAbsent(theirs.prefix(), single);
-                if (right.beats(right(theirs.prefix(), single))) {
-                    claims.remove(theirs.prefix());
-                }
+    /// Gives up the claims that other nodes win. An address in use first gets a single claim with
+    /// its block's age, if the block is lost or another node claims that address.
+    private void dropLost(OthersClaims others) {
+        Set<IpAddress> contested = others.singles();
+        AddressOwners before = owners(others);
+        for (IpAddress address : allocations.values()) {
+            Map.Entry<IpPrefix, Own> block = claimAround(address);
+            if (block != null
+                    && (contested.contains(address)
+                            || !self.equals(before.holder(block.getKey())))) {
+                claims.putIfAbsent(
+                        IpPrefix.of(address), new Own(block.getValue().lamport, 0, true));
             }
         }
+        AddressOwners owners = owners(others);
+        claims.entrySet()
+                .removeIf(entry -> isLost(entry.getKey(), entry.getValue(), owners, others));
+    }
+
+    private boolean isLost(IpPrefix prefix, Own own, AddressOwners owners, OthersClaims others) {
+        return own.claim(prefix).asked()
+                ? owners.holder(prefix) != null
+                        || others.betterTentative(prefix, right(prefix, own)) != null
+                : !self.equals(owners.holder(prefix));
     }
 
     private Right right(IpPrefix prefix, Own own) {
         return Right.of(own.claim(prefix), self);
-    }
-
-    private void giveUp(IpPrefix lost, long when) {
-        claims.remove(lost);
-        if (!lost.isSingle()) {
-            for (IpAddress address : allocations.values()) {
-                if (lost.contains(address)) {
-                    claims.putIfAbsent(IpPrefix.of(address), new Own(when, 0, true));
-                }
-            }
-        }
     }
 
     /// Drops single addresses that were claimed but never given, or whose container is gone.
@@ -608,28 +639,17 @@ public final class AddressPlan {
     /// Returns the addresses in use that another node wins, and claims again those that no claim
     /// covers.
     private List<Conflict> cover(OthersClaims others) {
+        AddressOwners owners = owners(others);
         List<Conflict> conflicts = new ArrayList<>();
         allocations.forEach(
                 (container, address) -> {
-                    NodeId winner = winner(address, others);
-                    if (winner != null) {
+                    NodeId winner = owners.holder(IpPrefix.of(address));
+                    if (winner != null && !winner.equals(self)) {
                         conflicts.add(new Conflict(address, container, winner));
                     } else if (covering(address) == null) {
                         claims.put(IpPrefix.of(address), new Own(nextLamport(), 0, true));
                     }
                 });
         return conflicts;
-    }
-
-    /// The present node that claims this very address with a better right than ours.
-    private @Nullable NodeId winner(IpAddress address, OthersClaims others) {
-        IpPrefix single = IpPrefix.of(address);
-        Own covering = covering(address);
-        Own mine = claims.getOrDefault(single, covering);
-        Right right =
-                // in use, so no longer a question
-                mine == null ? null : new Right(false, mine.lamport, self);
-        OthersClaims.Theirs better = others.better(single, right, false);
-        return better == null ? null : better.member().id();
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.store.PendingPeer;
 import warren.net.IpAddress;
@@ -27,7 +28,6 @@ final class OthersClaims {
     private final Collection<Member> members;
     private final List<PendingPeer> pending;
     private final List<Theirs> all = new ArrayList<>();
-    private final List<Theirs> present = new ArrayList<>();
 
     /// @param members all other nodes
     OthersClaims(OverlayNetwork network, Collection<Member> members, List<PendingPeer> pending) {
@@ -36,11 +36,7 @@ final class OthersClaims {
         for (Member member : members) {
             for (Claim claim : member.record().content().claims()) {
                 if (network.admits(claim)) {
-                    Theirs theirs = new Theirs(claim, member);
-                    all.add(theirs);
-                    if (isPresent(member)) {
-                        present.add(theirs);
-                    }
+                    all.add(new Theirs(claim, member));
                 }
             }
         }
@@ -50,9 +46,8 @@ final class OthersClaims {
         return members;
     }
 
-    /// The claims of nodes that are present.
-    List<Theirs> present() {
-        return present;
+    private Member member(NodeId id) {
+        return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     }
 
     boolean isAnybodyPresent() {
@@ -91,24 +86,44 @@ final class OthersClaims {
         return singles;
     }
 
-    /// Whether a present node's claim contains all of `prefix`.
+    /// Whether a node that can still object has a claim that contains all of `prefix`.
     boolean isOwned(IpPrefix prefix) {
-        return present.stream().anyMatch(theirs -> theirs.claim.prefix().contains(prefix));
+        return all.stream()
+                .anyMatch(
+                        theirs ->
+                                isPresent(theirs.member) && theirs.claim.prefix().contains(prefix));
     }
 
-    /// A present node's claim to exactly `prefix` that is better than `right`.
+    /// A tentative claim to exactly `prefix` that is better than `right`. A dead node's does not
+    /// count, because nothing is routed by it and that node cannot withdraw it.
     ///
     /// @param right null if any claim is better
-    /// @param asked whether questions count too
-    @Nullable Theirs better(IpPrefix prefix, @Nullable Right right, boolean asked) {
-        for (Theirs theirs : present) {
-            if (theirs.claim.prefix().equals(prefix)
-                    && (asked || !theirs.claim.asked())
+    @Nullable Theirs betterTentative(IpPrefix prefix, @Nullable Right right) {
+        for (Theirs theirs : all) {
+            if (theirs.claim.asked()
+                    && theirs.claim.prefix().equals(prefix)
+                    && isPresent(theirs.member)
                     && (right == null || theirs.right().beats(right))) {
                 return theirs;
             }
         }
         return null;
+    }
+
+    /// The refusal for an address that another node holds.
+    AddressPlan.Allocation.Refused inUse(IpAddress address, NodeId holder) {
+        Member member = member(holder);
+        String name = member.record().name();
+        if (isPresent(member)) {
+            return new AddressPlan.Allocation.Refused(address + " is in use on node " + name, null);
+        }
+        boolean unique =
+                members.stream().filter(it -> it.record().name().equals(name)).count() == 1;
+        return new AddressPlan.Allocation.Refused(
+                address + " belongs to node " + name + ", which is dead",
+                "to release that node's addresses, run `warren forget "
+                        + (unique ? name : holder)
+                        + "`");
     }
 
     private static boolean isPresent(Member member) {

@@ -284,9 +284,20 @@ final class AddressPlanTest {
     }
 
     @Test
-    void anAddressOfADeadNodeMayBeGivenAgain() {
-        Member dead = Nodes.member(greater, MemberState.DEAD, Nodes.claim("10.100.8.8", 1));
-        given(plan.allocate("new", address("10.100.8.8"), List.of(dead), 0));
+    void aDeadNodeKeepsItsAddressUntilItIsForgotten() {
+        Claim claim = Nodes.claim("10.100.8.8", 1);
+        List<Member> dead = List.of(Nodes.member(greater, MemberState.DEAD, claim));
+        assertInstanceOf(
+                Allocation.Refused.class, plan.allocate("new", address("10.100.8.8"), dead, 0));
+        List<Member> forgotten = List.of(Nodes.member(greater, MemberState.FORGOTTEN, claim));
+        given(plan.allocate("new", address("10.100.8.8"), forgotten, 0));
+    }
+
+    @Test
+    void aDeadNodesTentativeClaimBlocksNothing() {
+        Claim tentative = new Claim(IpPrefix.parse("10.100.8.8/32"), 1, true);
+        List<Member> dead = List.of(Nodes.member(greater, MemberState.DEAD, tentative));
+        given(plan.allocate("new", address("10.100.8.8"), dead, 0));
     }
 
     @Test
@@ -308,7 +319,7 @@ final class AddressPlanTest {
         Claim same = new Claim(before.getFirst().prefix(), 1);
         plan.resolve(List.of(Nodes.member(lesser, MemberState.ALIVE, later)), 0);
         plan.resolve(List.of(Nodes.member(greater, MemberState.ALIVE, same)), 0);
-        plan.resolve(List.of(Nodes.member(lesser, MemberState.DEAD, same)), 0);
+        plan.resolve(List.of(Nodes.member(lesser, MemberState.FORGOTTEN, same)), 0);
         assertEquals(before, plan.claims());
     }
 

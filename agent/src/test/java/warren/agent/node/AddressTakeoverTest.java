@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.node.Agents.Agent;
+import warren.control.AttachRequest;
+import warren.control.DetachRequest;
+import warren.control.Finding;
+import warren.control.NodeRequest;
+import warren.control.RefusedException;
+import warren.net.IpAddress;
+
+/// Moves a fixed address from node a to node b, and watches from node c.
+class AddressTakeoverTest {
+    private static final IpAddress FIXED = IpAddress.parse("10.100.0.5");
+
+    @AutoClose private Agents agents;
+    private Agent a;
+    private Agent b;
+    private Agent c;
+
+    @BeforeEach
+    void cluster(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        a = agents.init("a");
+        b = agents.join("b", a);
+        c = agents.join("c", a);
+        c.attach();
+        agents.pass(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aDeadNodesAddressMovesOnceThatNodeIsForgotten() throws IOException {
+        attach(a, FIXED);
+        cutOff(a);
+
+        RefusedException refused = assertThrows(RefusedException.class, () -> attach(b, FIXED));
+        assertEquals("10.100.0.5 belongs to node a, which is dead", refused.problem().error());
+        assertTrue(String.valueOf(refused.problem().hint()).contains("`warren forget a`"));
+
+        b.daemon().node().forget(new NodeRequest("a"));
+        attach(b, FIXED);
+        assertServes(b, FIXED);
+    }
+
+    @Test
+    void aReturningNodeKeepsItsAddressUntilItReleasesIt() throws IOException {
+        attach(a, FIXED);
+        cutOff(a);
+        b.daemon().node().forget(new NodeRequest("a"));
+        attach(b, FIXED);
+
+        agents.unite();
+        agents.pass(Duration.ofSeconds(90));
+        assertServes(a, FIXED);
+        assertTrue(conflict(b).cause().contains("node a ("), conflict(b).cause());
+
+        a.daemon().node().detach(new DetachRequest("db"));
+        agents.pass(Duration.ofSeconds(5));
+        assertServes(b, FIXED);
+    }
+
+    @Test
+    void aConflictWithADeadNodeIsReportedUntilThatNodeIsForgotten() throws IOException {
+        agents.network().connect((one, other) -> (one == b.host()) == (other == b.host()));
+        attach(a, FIXED);
+        // A few claims first, so that b's is the later one.
+        for (int i = 10; i < 14; i++) {
+            attach(b, "c" + i, IpAddress.parse("10.100.0." + i));
+        }
+        attach(b, FIXED);
+        cutOff(a);
+
+        Finding conflict = conflict(b);
+        assertTrue(conflict.cause().contains("which is dead"), conflict.cause());
+        assertStable(b);
+
+        String command = String.valueOf(conflict.command());
+        assertTrue(command.startsWith("warren forget "), command);
+        b.daemon().node().forget(new NodeRequest(command.substring("warren forget ".length())));
+        agents.pass(Duration.ofSeconds(5));
+        assertServes(b, FIXED);
+    }
+
+    @Test
+    void anAddressInADeadNodesBlockMovesAtOnce() throws IOException {
+        a.attach();
+        cutOff(a);
+        attach(b, a.container());
+        assertServes(b, a.container());
+    }
+
+    private void cutOff(Agent node) {
+        agents.network().connect((one, other) -> (one == node.host()) == (other == node.host()));
+        agents.pass(Duration.ofSeconds(90));
+    }
+
+    private void attach(Agent node, IpAddress address) throws IOException {
+        attach(node, "db", address);
+        agents.pass(Duration.ofSeconds(3));
+    }
+
+    private static void attach(Agent node, String name, IpAddress address) throws IOException {
+        String netns = "/run/netns/" + name;
+        node.host().containers().add(netns, address.low());
+        node.daemon().node().attach(new AttachRequest(name, netns, address.toString(), null));
+    }
+
+    private static List<Finding> conflicts(Agent node) {
+        return node.daemon().status().findings().stream()
+                .filter(finding -> finding.code().equals("address-conflict"))
+                .toList();
+    }
+
+    private static Finding conflict(Agent node) {
+        assertEquals(1, conflicts(node).size(), node.daemon().status().problems().toString());
+        return conflicts(node).getFirst();
+    }
+
+    private void assertServes(Agent node, IpAddress address) {
+        assertEquals(List.of(), conflicts(node));
+        String link = agents.network().route(c.host(), c.container(), address);
+        assertTrue(String.valueOf(link).startsWith("wr"), "the packet ends on " + link);
+        assertEquals(link, node.host().kernel().route(address));
+        assertNotNull(agents.network().route(node.host(), address, c.container()), "the reply");
+        assertStable(b);
+    }
+
+    private void assertStable(Agent node) {
+        int changes = node.host().kernel().changes();
+        agents.pass(Duration.ofSeconds(35));
+        assertEquals(changes, node.host().kernel().changes(), "the routes keep changing");
+    }
+}
