@@ -90,7 +90,7 @@ final class InviteCommand {
             console.warn(
                     "nodes that already used it keep their access: "
                             + String.join(", ", revoked.usedBy())
-                            + "; remove them with `warren evict ID`");
+                            + "; if one should not have joined, run `warren evict ID`");
         }
     }
 }

@@ -2,6 +2,8 @@
 package warren.agent.invitation;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import warren.control.RefusedException;
 /// The issuer binds each use to an identity. That identity is saved before it is sent, so a node
 /// that crashes or misses the reply can redeem the same use again.
 public final class Redeemer {
+    private static final Logger LOG = System.getLogger(Redeemer.class.getName());
     private static final int KIND = 'j';
 
     private final Host host;
@@ -160,7 +163,8 @@ public final class Redeemer {
         }
     }
 
-    /// Null unless an earlier attempt used this invitation.
+    /// Null unless an earlier attempt used this invitation. A damaged file is overwritten by this
+    /// attempt, which costs at most one more use.
     private @Nullable Identity loadIdentity() throws IOException {
         byte[] file = directory.read(NodeFiles.PENDING_JOIN);
         if (file == null) {
@@ -173,10 +177,12 @@ public final class Redeemer {
             seed = in.take(Identity.SEED_LENGTH);
             return id == invitation.id().value() ? Identity.ofSeed(seed) : null;
         } catch (IllegalArgumentException e) {
-            throw refused(
-                    String.valueOf(e.getMessage()),
-                    "discard it with `warren leave --force`",
-                    false);
+            LOG.log(
+                    Level.WARNING,
+                    "ignoring {0} reason={1}",
+                    directory.path(NodeFiles.PENDING_JOIN),
+                    e.getMessage());
+            return null;
         } finally {
             Arrays.fill(seed, (byte) 0);
             Arrays.fill(file, (byte) 0);

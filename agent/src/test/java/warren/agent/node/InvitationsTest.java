@@ -224,6 +224,17 @@ final class InvitationsTest {
     }
 
     @Test
+    void aDamagedFileOfAnEarlierAttemptDoesNotBlockTheJoin() throws Exception {
+        Files.createDirectories(directory.resolve("first"));
+        Files.writeString(directory.resolve("first/pending-join"), "damaged");
+        Files.createDirectories(directory.resolve("second"));
+        Files.writeString(directory.resolve("second/pending-join"), "");
+        NewInvitation invitation = invite(2);
+        assertEquals("first", join(first, invitation).name());
+        assertEquals("second", join(second, invitation).name());
+    }
+
+    @Test
     void joiningAgainSucceedsOnlyInTheSameCluster() throws Exception {
         NewInvitation invitation = invite(2);
         assertEquals(join(first, invitation).withAlreadyMember(), join(first, invitation));
