@@ -51,6 +51,7 @@ final class EvictCommand {
                                         + "; they will be notified when they reconnect");
             }
         }
+        SecretLockouts.warnAfterRotation(console);
         return Exit.DONE;
     }
 
@@ -61,6 +62,7 @@ final class EvictCommand {
                         .map(it -> it.name() + " (" + it.id() + ")")
                         .toList();
         String whom = found.size() == 1 ? found.getFirst() : wanted;
+        SecretLockouts.warnOfNext(console);
         console.err().print("Evict " + whom + " permanently? [y/N] ");
         console.err().flush();
         ByteArrayOutputStream line = new ByteArrayOutputStream();

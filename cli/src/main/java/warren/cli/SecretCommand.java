@@ -36,6 +36,7 @@ final class SecretCommand {
         } else {
             print(status, console);
         }
+        SecretLockouts.warnAfterRotation(console);
         if (status.isDone() || seconds == 0) {
             return Exit.DONE;
         }
@@ -52,6 +53,7 @@ final class SecretCommand {
         } else {
             print(status, console);
         }
+        SecretLockouts.warnOfNext(console);
         return Exit.DONE;
     }
 

@@ -2,6 +2,7 @@
 package warren.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.ControlClient;
+import warren.control.LaggingNode;
 import warren.control.SecretStatus;
 
 final class SecretCommandsTest {
@@ -61,6 +63,30 @@ final class SecretCommandsTest {
         assertTrue(text(err).contains("the rotation continues"), text(err));
         assertTrue(text(out).contains("\"ready\":2"), text(out));
         assertEquals(0, warren("secret", "rotate", "--timeout", "0"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "secret rotate, 1, ''",
+        "secret rotate, 0, the next rotation or eviction locks out far;",
+        "secret rotate --json, -1, locked out after missing too many rotations: far;",
+        "evict bad --yes, 0, the next rotation or eviction locks out far;",
+        "evict bad --yes, -1, locked out after missing too many rotations: far;",
+        "secret status, 0, the next rotation or eviction locks out far;",
+        "secret status, -1, ''"
+    })
+    void warnsOfALockoutAndStillSucceeds(String command, int rotationsLeft, String warning) {
+        agent.answer("/v1/evict", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
+        agent.answer("/v1/secret/rotate", 200, DONE);
+        agent.answer("/v1/secret", 200, DONE);
+        agent.answer(
+                "/v1/secret/lagging",
+                200,
+                "[" + new LaggingNode("far", "ff", rotationsLeft).jsonText() + "]");
+        assertEquals(0, warren(command.split(" ")));
+        assertEquals(!warning.isEmpty(), text(err).contains("lock"), text(err));
+        assertTrue(text(err).contains(warning), text(err));
+        assertFalse(text(out).contains("lock"), text(out));
     }
 
     @Test

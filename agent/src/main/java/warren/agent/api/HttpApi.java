@@ -64,6 +64,7 @@ public final class HttpApi implements AutoCloseable {
                         "/v1/invitations/revoke",
                         answer(RevokeRequest.class, it -> agent.node().invitations().revoke(it)))
                 .get("/v1/secret", answer(() -> agent.node().secret()))
+                .get("/v1/secret/lagging", handle(_ -> Message.json(agent.node().laggingNodes())))
                 .post("/v1/secret/rotate", answer(() -> agent.node().rotate()))
                 .get("/v1/key", answer(() -> agent.node().key()))
                 .post("/v1/key/rotate", answer(() -> agent.node().rotateKey()))

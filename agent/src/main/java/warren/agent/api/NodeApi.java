@@ -15,6 +15,7 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
+import warren.control.LaggingNode;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.NodeRef;
@@ -33,6 +34,8 @@ public interface NodeApi {
     Token token() throws IOException;
 
     SecretStatus secret() throws IOException;
+
+    List<LaggingNode> laggingNodes() throws IOException;
 
     /// Creates a new cluster secret. The nodes then pass it on by themselves.
     SecretStatus rotate() throws IOException;

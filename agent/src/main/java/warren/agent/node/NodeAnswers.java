@@ -9,6 +9,7 @@ import warren.agent.api.InvitationApi;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
 import warren.agent.report.AddressTable;
+import warren.agent.report.LaggingNodes;
 import warren.agent.report.NamedNodes;
 import warren.agent.report.UnequalTrust;
 import warren.cluster.node.HostPort;
@@ -26,6 +27,7 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
 import warren.control.KeyStatus;
+import warren.control.LaggingNode;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.NodeRef;
@@ -52,6 +54,11 @@ public final class NodeAnswers implements NodeApi {
     @Override
     public SecretStatus secret() {
         return parts.report.secret();
+    }
+
+    @Override
+    public List<LaggingNode> laggingNodes() {
+        return LaggingNodes.of(parts.gossip.standing(), parts.gossip.view());
     }
 
     @Override

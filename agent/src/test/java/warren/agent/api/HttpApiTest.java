@@ -36,6 +36,7 @@ import warren.control.Explanation;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
+import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
@@ -231,6 +232,11 @@ class HttpApiTest {
         @Override
         public SecretStatus secret() {
             return new SecretStatus(3, 2, List.of(), List.of());
+        }
+
+        @Override
+        public List<LaggingNode> laggingNodes() {
+            return List.of();
         }
 
         @Override
