@@ -87,6 +87,7 @@ public final class GossipLoop implements KeyPublisher {
     private volatile int unnamed;
     private volatile boolean namesCurrent;
     private volatile long heardNanos;
+    private final PeerEpochs peerEpochs = new PeerEpochs(this::view);
 
     /// @param node as loaded or just created; its own record must have been saved
     public GossipLoop(
@@ -266,6 +267,10 @@ public final class GossipLoop implements KeyPublisher {
     /// The valid secrets and the evicted nodes.
     public Standing standing() {
         return standing;
+    }
+
+    PeerEpochs peerEpochs() {
+        return peerEpochs;
     }
 
     /// Creates a new secret. It is saved when this returns, and announced right after.

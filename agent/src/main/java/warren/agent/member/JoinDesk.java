@@ -152,6 +152,7 @@ public final class JoinDesk implements JoinDoor, JoinResponder.Cluster, Closeabl
                         this,
                         host.random());
         responder.redeemWith(invitations);
+        responder.exchangeEpochsWith(gossip.peerEpochs());
         return responder;
     }
 

@@ -21,6 +21,8 @@ import warren.net.IpAddress;
 
 /// The newcomer's side of the join exchange. Immutable; blocks the calling thread.
 public final class JoinDialer {
+    static final String NO_ANSWER = "no member answered: ";
+
     private final Host host;
     private final ClusterId cluster;
     private final ClusterSecret secret;
@@ -90,7 +92,7 @@ public final class JoinDialer {
                 throw new NotJoinedException(String.valueOf(e.getMessage()), e.reason);
             }
         }
-        throw new NotJoinedException("no member answered: " + String.join(", ", reasons), null);
+        throw new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null);
     }
 
     private static String reason(HostPort seed, InetAddress address, IOException e) {

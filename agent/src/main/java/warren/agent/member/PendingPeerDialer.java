@@ -80,7 +80,7 @@ public final class PendingPeerDialer {
         List<HostPort> addresses = new ArrayList<>(peer.joinAddresses());
         Collections.shuffle(addresses, host.random()); // another node may answer at one of them
         try {
-            rejoiner.joinAt(addresses);
+            rejoiner.joinAt(addresses, peer.id());
             failures.remove(peer.id());
         } catch (JoinDialer.NotJoinedException e) {
             failures.put(peer.id(), explain(peer, e));
@@ -93,7 +93,12 @@ public final class PendingPeerDialer {
         return switch (e.reason()) {
             case null -> "does not answer at " + peer.joinAddresses() + ": upgrade and start it";
             case WRONG_VERSION -> "still runs the old release: upgrade it";
-            case WRONG_SECRET, OUTDATED ->
+            case WRONG_SECRET ->
+                    "may have moved or changed its secret ("
+                            + e.getMessage()
+                            + "): upgrade all other"
+                            + " nodes, then see /usr/share/doc/warren/migration.md";
+            case OUTDATED ->
                     "does not accept this node's secrets: upgrade all other nodes, then see"
                             + " /usr/share/doc/warren/migration.md";
             default -> "refused: " + e.getMessage();

@@ -6,11 +6,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,12 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -44,18 +41,8 @@ public final class Rejoiner {
     /// How long a member that refused its secret is not asked again.
     private static final long ASK_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// How long a refusal counts. Members that do not answer this node are asked more often.
-    private static final long REFUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
-
-    /// How many members `status` names that are apart.
-    private static final int NAMED = 4;
-
-    /// Refusals that mean that the member and this node follow different secrets.
-    private static final Set<JoinFailure> APART =
-            EnumSet.of(JoinFailure.EVICTED, JoinFailure.OUTDATED, JoinFailure.WRONG_SECRET);
-
-    private static final String JOIN_ANEW =
-            "run `warren leave --force` and `warren join -` to rejoin";
+    /// How many members are tried as the owner of one address. Private addresses can repeat.
+    private static final int OWNERS = 3;
 
     /// Receives a member's answer.
     public interface Home {
@@ -72,63 +59,37 @@ public final class Rejoiner {
     /// Several at a time, so that one that does not answer does not block the others.
     private final Set<NodeId> fetching = ConcurrentHashMap.newKeySet();
 
-    /// When members refused this node because of its secret, or because they evicted it.
-    private final Map<NodeId, Long> refusals = new ConcurrentHashMap<>();
-
-    /// Why the cluster does not take this node back; null while it does.
-    private volatile @Nullable Finding outcast;
+    private final Refusals refusals;
 
     public Rejoiner(Host host, SavedNode node, GossipLoop gossip, Home home) {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
         this.home = home;
+        this.refusals = new Refusals(host, gossip);
     }
 
     /// Why this node is no longer a member, and what to do; null while it is one.
     public @Nullable String outcast() {
-        Finding out = outcast;
+        Finding out = refusals.exclusion();
         return out == null ? null : out.line();
     }
 
-    /// What separates other members from this node: one sentence, if anything does.
+    /// Why this node is excluded, or else what separates other members from it.
     ///
     /// @param others those that are [#apart]
     public List<Finding> problems(Set<NodeRecord> others) {
-        Finding out = outcast;
-        if (out != null) { // this alone explains why others refuse this node
-            return List.of(out);
-        }
-        if (others.isEmpty()) {
-            return List.of();
-        }
-        List<String> apart = others.stream().map(NodeRecord::name).sorted().toList();
-        int more = apart.size() - NAMED;
-        return List.of(
-                ProblemCode.SECRET_MISMATCH.of(
-                        String.join(", ", apart.subList(0, Math.min(NAMED, apart.size())))
-                                + (more > 0 ? ", " + more + " more" : "")
-                                + " and this node have incompatible cluster secrets",
-                        "on the nodes that should return, " + JOIN_ANEW));
+        return refusals.problems(others);
     }
 
-    /// The members that follow another secret than this node. Neither accepts the other's.
+    /// The members with which this node has found no common secret.
     public Set<NodeRecord> apart() throws IOException {
-        Set<NodeRecord> apart = new HashSet<>(gossip.apart());
-        int newest = gossip.standing().newest().tag();
-        for (Member member : gossip.view().members()) {
-            if (member.state().isListed()
-                    && isRefusedWithin(REFUSED_NANOS, member.id())
-                    && !member.record().content().epochs().contains(newest)) {
-                apart.add(member.record());
-            }
-        }
-        return apart;
+        return refusals.apart();
     }
 
-    private boolean isRefusedWithin(long nanos, NodeId holder) {
-        Long at = refusals.get(holder);
-        return at != null && host.nanoTime() - at < nanos;
+    /// The problem with one member; null unless it is [#apart].
+    public @Nullable Finding explain(NodeId member) throws IOException {
+        return refusals.explain(member);
     }
 
     /// Looks for lost peers: for `target`, or for any known node if null.
@@ -143,7 +104,7 @@ public final class Rejoiner {
     ///
     /// @param under the tag of a secret that both hold
     public void fetchSecret(NodeRecord holder, int under) {
-        if (isRefusedWithin(ASK_AGAIN_NANOS, holder.id())) {
+        if (refusals.isRefusedWithin(ASK_AGAIN_NANOS, holder.id())) {
             return;
         }
         if (fetching.size() < FETCHES && fetching.add(holder.id())) {
@@ -151,9 +112,38 @@ public final class Rejoiner {
         }
     }
 
-    /// Runs one exchange on the calling thread.
-    void joinAt(List<HostPort> addresses) throws IOException {
-        welcome(join(addresses));
+    /// Tries the addresses in order, on the calling thread, until a member accepts or denies this
+    /// node. An agent that rejects its secrets may belong to another cluster, and is skipped.
+    ///
+    /// @param expected the member that should answer, if known
+    public JoinDialer.Welcome joinAt(List<HostPort> addresses, @Nullable NodeId expected)
+            throws IOException {
+        List<String> failures = new ArrayList<>();
+        JoinFailure reason = null;
+        for (HostPort address : addresses) {
+            try {
+                JoinDialer.Welcome welcome = join(address, gossip.standing().secrets());
+                refusals.notRefusedAt(address);
+                return accept(welcome);
+            } catch (JoinDialer.NotJoinedException e) {
+                if (e.reason() == JoinFailure.WRONG_SECRET) {
+                    identify(address, expected);
+                    reason = e.reason();
+                    failures.add(address + " (rejects this node's secrets)");
+                    continue;
+                }
+                refusals.notRefusedAt(address);
+                if (e.reason() != null) {
+                    if (expected != null && isDenial(e)) {
+                        refusals.refusedBy(expected);
+                    }
+                    throw e;
+                }
+                failures.add(String.valueOf(e.getMessage()).replace(JoinDialer.NO_ANSWER, ""));
+            }
+        }
+        throw new JoinDialer.NotJoinedException(
+                (reason == null ? JoinDialer.NO_ANSWER : "") + String.join(", ", failures), reason);
     }
 
     private interface Exchange {
@@ -183,7 +173,7 @@ public final class Rejoiner {
         }
         Collections.shuffle(seeds, Random.from(host.random()));
         List<HostPort> some = seeds.subList(0, Math.min(ADDRESSES, seeds.size()));
-        ask(target, () -> join(some));
+        joinAt(some, target == null ? null : target.id());
     }
 
     private void askForSecret(NodeRecord holder, int under) throws IOException {
@@ -191,98 +181,74 @@ public final class Rejoiner {
                 HostPort.of(
                         NodeAddress.of(node.cluster().id(), holder.id()),
                         holder.content().joinPort());
-        for (ClusterSecret secret : gossip.standing().secrets()) {
-            if (secret.tag() == under) {
-                ask(holder, () -> join(List.of(inTunnel), secret));
-            }
-        }
-    }
-
-    private interface Question {
-        JoinDialer.Welcome put() throws IOException;
-    }
-
-    /// Remembers whether the member refuses this node.
-    private void ask(@Nullable NodeRecord member, Question question) throws IOException {
+        List<ClusterSecret> shared =
+                gossip.standing().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
-            welcome(question.put());
-            if (member != null) {
-                refusals.remove(member.id());
+            if (!shared.isEmpty()) {
+                accept(join(inTunnel, shared));
             }
         } catch (JoinDialer.NotJoinedException e) {
-            if (member != null && e.reason() != null && APART.contains(e.reason())) {
-                refusals.put(member.id(), host.nanoTime());
+            // The tunnel authenticates even a REFUSED frame.
+            if (isDenial(e) || e.reason() == JoinFailure.WRONG_SECRET) {
+                refusals.refusedBy(holder.id());
             }
             throw e;
         }
     }
 
-    private void welcome(JoinDialer.Welcome welcome) throws IOException {
-        outcast = null;
+    private static boolean isDenial(JoinDialer.NotJoinedException e) {
+        return e.reason() == JoinFailure.EVICTED || e.reason() == JoinFailure.OUTDATED;
+    }
+
+    private JoinDialer.Welcome accept(JoinDialer.Welcome welcome) throws IOException {
+        refusals.acceptedBy(welcome.joined().responder().id());
         LOG.log(
                 Level.INFO,
                 "reconnected to a member name={0} nodes={1}",
                 welcome.joined().responder().name(),
                 Integer.toString(welcome.joined().nodes().size()));
         home.welcome(welcome);
+        return welcome;
     }
 
-    /// Tries the newest secret first, then the older ones, which a member may still use.
-    private JoinDialer.Welcome join(List<HostPort> seeds) throws IOException {
-        JoinDialer.NotJoinedException unknown = null;
-        for (ClusterSecret secret : gossip.standing().secrets()) {
+    /// Tries the secrets in order, since a member may still use an older one.
+    private JoinDialer.Welcome join(HostPort address, List<ClusterSecret> secrets)
+            throws JoinDialer.NotJoinedException {
+        for (int i = 0; ; i++) {
+            ClusterSecret secret = secrets.get(i);
             try {
-                return join(seeds, secret);
+                return new JoinDialer(host, node.cluster().id(), secret, node.identity())
+                        .join(List.of(address), gossip::recordAbove);
             } catch (JoinDialer.NotJoinedException e) {
-                if (e.reason() != JoinFailure.WRONG_SECRET) {
+                JoinFailure reason = e.reason();
+                if (reason != null && isDenial(e)) {
+                    refusals.denied(reason, secret);
+                }
+                if (reason != JoinFailure.WRONG_SECRET || i == secrets.size() - 1) {
                     throw e;
                 }
-                unknown = e;
             }
         }
-        if (unknown == null) {
-            throw new IllegalStateException("a node holds a secret");
-        }
-        // After a migration, the peer may be the one that is behind.
-        if (isAlone() && gossip.pendingPeers().isEmpty()) {
-            outcast =
-                    ProblemCode.SECRET_OUTDATED.of(
-                            "a member rejects all of this node's secrets: the cluster secret was"
-                                    + " rotated too many times while it was offline",
-                            JOIN_ANEW);
-        }
-        throw unknown;
     }
 
-    /// Joins with one secret. A member's refusal counts only if it was under our newest secret: a
-    /// member with an older one may have been misled. If no member is alive, every refusal counts.
-    private JoinDialer.Welcome join(List<HostPort> seeds, ClusterSecret secret) throws IOException {
-        try {
-            return new JoinDialer(host, node.cluster().id(), secret, node.identity())
-                    .join(seeds, gossip::recordAbove);
-        } catch (JoinDialer.NotJoinedException e) {
-            if (isAlone() || secret.equals(gossip.standing().newest().secret())) {
-                refused(e.reason());
+    /// Finds out whether the agent that rejected all secrets is a member, and which epoch it has.
+    private void identify(HostPort address, @Nullable NodeId expected) {
+        List<NodeRecord> owners =
+                gossip.peerEpochs().members().stream()
+                        .filter(it -> it.id().equals(expected) || addresses(it).contains(address))
+                        .sorted(Comparator.comparing(it -> !it.id().equals(expected)))
+                        .limit(OWNERS)
+                        .toList();
+        int own = gossip.standing().newest().number();
+        for (NodeRecord owner : owners) {
+            OptionalInt epoch = new EpochDialer(host, node).exchange(address, owner, own);
+            if (epoch.isPresent()) {
+                gossip.peerEpochs().reported(owner.id(), epoch.getAsInt());
+                refusals.refusedBy(owner.id());
+                return;
             }
-            throw e;
         }
-    }
-
-    private void refused(@Nullable JoinFailure reason) {
-        if (reason == JoinFailure.EVICTED) {
-            outcast = ProblemCode.EVICTED.of("this node was evicted from the cluster", JOIN_ANEW);
-        } else if (reason == JoinFailure.OUTDATED && gossip.pendingPeers().isEmpty()) {
-            outcast =
-                    ProblemCode.SECRET_OUTDATED.of(
-                            "the cluster rotated its secret and has no earlier record of this"
-                                    + " node",
-                            JOIN_ANEW);
-        }
-    }
-
-    private boolean isAlone() {
-        return gossip.view().members().stream()
-                .noneMatch(member -> member.state() == MemberState.ALIVE);
+        owners.forEach(owner -> refusals.refusedAt(owner.id(), address));
     }
 
     private Set<HostPort> seeds() {

@@ -115,7 +115,7 @@ public final class Invitation {
         return seeds;
     }
 
-    IdentityKey issuer() {
+    public IdentityKey issuer() {
         return issuer;
     }
 

@@ -79,6 +79,7 @@ public final class JoinResponder implements AutoCloseable {
     private byte[] handshakeHash = {};
     private Gate gate = _ -> true;
     private @Nullable InvitationIssuer issuer;
+    private EpochExchange.@Nullable Peers peers;
 
     /// Handles the frames instead of this class if the first one was REDEEM.
     private @Nullable RedemptionResponder redemption;
@@ -120,6 +121,11 @@ public final class JoinResponder implements AutoCloseable {
     /// Also accepts invitations. Call it before the first bytes.
     public void redeemWith(InvitationIssuer invitations) {
         issuer = invitations;
+    }
+
+    /// Also answers an [EpochExchange]. Call it before the first bytes.
+    public void exchangeEpochsWith(EpochExchange.Peers members) {
+        peers = members;
     }
 
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
@@ -198,6 +204,10 @@ public final class JoinResponder implements AutoCloseable {
             }
             return;
         }
+        if (state == State.HELLO && frame[0] == JoinLayout.FRAME_EPOCH && peers != null) {
+            onEpoch(frame, peers, steps);
+            return;
+        }
         if (state == State.HELLO) {
             onHello(frame, steps);
             return;
@@ -207,6 +217,18 @@ public final class JoinResponder implements AutoCloseable {
             onPresent(present, steps);
         } else {
             fail(JoinFailure.MALFORMED, steps);
+        }
+    }
+
+    private void onEpoch(byte[] frame, EpochExchange.Peers members, List<JoinStep> steps) {
+        int epoch = secrets.getFirst().number();
+        byte[] reply = EpochExchange.reply(frame, cluster, identity, epoch, members, gate, random);
+        if (reply == null) {
+            refuse(JoinFailure.WRONG_SECRET, steps);
+        } else {
+            close();
+            steps.add(new JoinStep.Send(reply));
+            steps.add(new JoinStep.Done());
         }
     }
 

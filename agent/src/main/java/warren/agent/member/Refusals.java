@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.join.JoinFailure;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Epochs;
+import warren.control.Finding;
+
+/// Remembers refused join exchanges and decides what they prove. Thread-safe.
+///
+/// Rejoining destroys a node's state, so only authenticated evidence excludes this node: a denial
+/// sealed under a secret that no evicted node holds, or an epoch that a member reported under its
+/// identity. The REFUSED frame is neither; an agent of any cluster sends it.
+final class Refusals {
+    /// How long a refusal counts. Members that do not answer this node are asked more often.
+    private static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /// How many members `status` names.
+    private static final int NAMED = 4;
+
+    private static final String REJOIN = "run `warren leave --force` and `warren join -` to rejoin";
+
+    private record Unauthenticated(HostPort address, long nanos) {}
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private final Map<NodeId, Long> authenticated = new ConcurrentHashMap<>();
+    private final Map<NodeId, Unauthenticated> unauthenticated = new ConcurrentHashMap<>();
+    private volatile @Nullable Finding denial;
+
+    Refusals(Host host, GossipLoop gossip) {
+        this.host = host;
+        this.gossip = gossip;
+    }
+
+    /// Records a sealed denial. One under an older secret may come from a member that was misled,
+    /// so it counts only if no peer is alive and no node was evicted since that secret.
+    void denied(JoinFailure reason, ClusterSecret under) {
+        List<Epoch> newer =
+                gossip.standing().epochs().stream()
+                        .takeWhile(epoch -> !epoch.secret().equals(under))
+                        .toList();
+        if (reason == JoinFailure.EVICTED
+                && (newer.isEmpty() || (isAlone() && newer.stream().noneMatch(Refusals::evicts)))) {
+            denial = ProblemCode.EVICTED.of("this node was evicted from the cluster", REJOIN);
+        } else if (reason == JoinFailure.OUTDATED
+                && newer.isEmpty()
+                && gossip.pendingPeers().isEmpty()) {
+            denial =
+                    ProblemCode.SECRET_OUTDATED.of(
+                            "the cluster rotated its secret and has no earlier record of this node",
+                            REJOIN);
+        }
+    }
+
+    private static boolean evicts(Epoch epoch) {
+        return epoch.rotation() != null && !epoch.rotation().evictions().isEmpty();
+    }
+
+    /// Records a refusal that came with a seal, through the tunnel or with an epoch exchange.
+    void refusedBy(NodeId member) {
+        unauthenticated.remove(member);
+        authenticated.put(member, host.nanoTime());
+    }
+
+    /// Records that an unidentified agent at the member's address rejected all secrets.
+    void refusedAt(NodeId member, HostPort address) {
+        unauthenticated.put(member, new Unauthenticated(address, host.nanoTime()));
+    }
+
+    /// Records that nothing at this address rejects the secrets any more.
+    void notRefusedAt(HostPort address) {
+        unauthenticated.values().removeIf(refusal -> refusal.address().equals(address));
+    }
+
+    void acceptedBy(NodeId member) {
+        denial = null;
+        authenticated.remove(member);
+        unauthenticated.remove(member);
+        gossip.peerEpochs().remove(member);
+    }
+
+    boolean isRefusedWithin(long nanos, NodeId member) {
+        Long at = authenticated.get(member);
+        return at != null && host.nanoTime() - at < nanos;
+    }
+
+    /// Why this node is no longer a member; null while it is one. A node with a live peer is not
+    /// outdated: the member that is ahead may have rotated on its own during a partition.
+    @Nullable Finding exclusion() {
+        Finding denied = denial;
+        if (denied != null || !isAlone() || !gossip.pendingPeers().isEmpty()) {
+            return denied;
+        }
+        for (Member member : gossip.view().members()) {
+            if (member.state().isListed() && lead(member.record()) >= Epochs.KEPT) {
+                return ProblemCode.SECRET_OUTDATED.of(
+                        "this node missed too many secret rotations" + epochs(member.record()),
+                        REJOIN);
+            }
+        }
+        return null;
+    }
+
+    /// The members with which this node has found no common secret.
+    Set<NodeRecord> apart() throws IOException {
+        Set<NodeRecord> apart = new HashSet<>(gossip.apart());
+        for (Member member : gossip.view().members()) {
+            NodeRecord record = member.record();
+            if (member.state().isListed()
+                    && (hasRefused(record)
+                            || (member.state() != MemberState.ALIVE && specific(record) != null))) {
+                apart.add(record);
+            }
+        }
+        return apart;
+    }
+
+    /// @param apart the result of [#apart]
+    List<Finding> problems(Set<NodeRecord> apart) {
+        Finding excluded = exclusion();
+        if (excluded != null) { // this alone explains why others refuse this node
+            return List.of(excluded);
+        }
+        List<Finding> found = new ArrayList<>();
+        List<NodeRecord> others = new ArrayList<>();
+        for (NodeRecord record :
+                apart.stream().sorted(Comparator.comparing(NodeRecord::name)).toList()) {
+            Finding finding = specific(record);
+            if (finding == null) {
+                others.add(record);
+            } else if (found.size() < NAMED) {
+                found.add(finding);
+            }
+        }
+        if (!others.isEmpty()) {
+            found.addFirst(incompatible(others));
+        }
+        return found;
+    }
+
+    /// The problem with one member; null unless it is [#apart].
+    @Nullable Finding explain(NodeId id) throws IOException {
+        Set<NodeRecord> apart = apart();
+        for (NodeRecord record : apart) {
+            if (record.id().equals(id)) {
+                Finding own = specific(record);
+                return own != null && exclusion() == null ? own : problems(apart).getFirst();
+            }
+        }
+        return null;
+    }
+
+    /// Null unless the member's epoch is far from this node's, or its refusal is unauthenticated.
+    private @Nullable Finding specific(NodeRecord member) {
+        String name = member.name();
+        if (lead(member) >= Epochs.KEPT) {
+            return ProblemCode.SECRET_MISMATCH.of(
+                    name + " is too many secret rotations ahead of this node" + epochs(member),
+                    "compare `warren peers` on both nodes, and rejoin the side that was cut off"
+                            + " from the rest of the cluster");
+        }
+        if (lead(member) <= -Epochs.KEPT
+                && Collections.disjoint(member.content().epochs(), gossip.standing().tags())) {
+            return ProblemCode.SECRET_MISMATCH.of(
+                    name + " missed too many secret rotations" + epochs(member),
+                    name + " must rejoin: run `warren status` there for the steps");
+        }
+        Unauthenticated refusal = unauthenticated.get(member.id());
+        if (refusal == null
+                || host.nanoTime() - refusal.nanos() >= VALID_NANOS
+                || hasRefused(member)) {
+            return null;
+        }
+        return ProblemCode.SECRET_MISMATCH.of(
+                "the agent at %s rejects this node's cluster secrets, and has not proved that it is %s"
+                        .formatted(refusal.address(), name),
+                ("run `warren status` on that host. If it is no longer %s of this cluster and that"
+                                + " node is gone for good, run `warren forget %s`; otherwise compare"
+                                + " `warren secret status` on both nodes, and rejoin the one with"
+                                + " the lower epoch")
+                        .formatted(name, member.id()));
+    }
+
+    private static Finding incompatible(List<NodeRecord> members) {
+        int more = members.size() - NAMED;
+        return ProblemCode.SECRET_MISMATCH.of(
+                members.stream()
+                                .limit(NAMED)
+                                .map(NodeRecord::name)
+                                .collect(Collectors.joining(", "))
+                        + (more > 0 ? ", " + more + " more" : "")
+                        + " and this node have incompatible cluster secrets",
+                "decide which side to keep; on the nodes of the other side, " + REJOIN);
+    }
+
+    private boolean hasRefused(NodeRecord member) {
+        return isRefusedWithin(VALID_NANOS, member.id())
+                && !member.content().epochs().contains(gossip.standing().newest().tag());
+    }
+
+    /// How many rotations the member is ahead of this node; 0 if it has reported no epoch.
+    private long lead(NodeRecord member) {
+        Integer epoch = gossip.peerEpochs().of(member.id());
+        return epoch == null ? 0 : (long) epoch - gossip.standing().newest().number();
+    }
+
+    private String epochs(NodeRecord member) {
+        int own = gossip.standing().newest().number();
+        return " (epoch " + own + " here, " + (own + lead(member)) + " on " + member.name() + ")";
+    }
+
+    private boolean isAlone() {
+        return gossip.view().members().stream()
+                .noneMatch(member -> member.state() == MemberState.ALIVE);
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.control.Finding;
+import warren.control.InitRequest;
+import warren.control.InviteRequest;
+import warren.control.JoinRequest;
+import warren.control.LaggingNode;
+import warren.control.LeaveRequest;
+import warren.control.NodeRequest;
+import warren.control.RefusedException;
+
+/// Which node is told to rejoin when two nodes share no cluster secret.
+final class OutdatedNodeTest {
+    private static final Duration SETTLE = Duration.ofSeconds(90);
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+
+    @BeforeEach
+    void start() throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        a = agents.init("a");
+        b = agents.join("b", a);
+        agents.pass(Duration.ofSeconds(5));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        agents.close();
+    }
+
+    @Test
+    void onlyTheNodeThatMissedFourRotationsIsToldToRejoin() throws IOException {
+        b.powerOff();
+        rotate(a, 4);
+        b.restart();
+        agents.pass(SETTLE);
+
+        assertProblem(a, "secret-mismatch", "b missed too many secret rotations");
+        assertOutdated(b);
+        assertAdmits(a);
+    }
+
+    @Test
+    void aNodeThatMissedThreeRotationsReturns() throws IOException {
+        b.powerOff();
+        rotate(a, 3);
+        b.restart();
+        agents.pass(SETTLE);
+
+        assertEquals(List.of(), a.daemon().status().problems());
+        assertEquals(4, b.daemon().node().secret().epoch());
+    }
+
+    @Test
+    void countsDownTheRotationsThatAnOfflineNodeCanMiss() throws IOException {
+        assertEquals(List.of(), a.daemon().node().laggingNodes());
+        String id = b.saved().identity().id().toString();
+        b.powerOff();
+        for (int left : new int[] {2, 1, 0, -1, -1}) {
+            rotate(a, 1);
+            assertEquals(List.of(new LaggingNode("b", id, left)), a.daemon().node().laggingNodes());
+        }
+    }
+
+    @Test
+    void aNodeLearnsThatItIsOutdatedAfterAPartition() throws IOException {
+        agents.divide();
+        rotate(a, 9);
+        agents.pass(SETTLE);
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertOutdated(b);
+        assertAdmits(a);
+    }
+
+    @Test
+    void anOutdatedNodeCanCarryOnAloneByForgettingItsPeer() throws IOException {
+        b.powerOff();
+        rotate(a, 4);
+        b.restart();
+        agents.pass(SETTLE);
+        assertOutdated(b);
+
+        b.daemon().node().forget(new NodeRequest("a"));
+        agents.pass(SETTLE);
+        assertAdmits(b);
+    }
+
+    @Test
+    void nodesThatStillHaveEachOtherAreNotExcludedByOneThatRotatedAlone() throws IOException {
+        Agents.Agent c = agents.join("c", a);
+        agents.pass(Duration.ofSeconds(5));
+        agents.divide();
+        rotate(b, 4);
+        agents.pass(SETTLE);
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertProblem(c, "secret-mismatch", "b is too many secret rotations ahead");
+        assertAdmits(a);
+    }
+
+    @Test
+    void neitherNodeIsExcludedIfBothRotatedEquallyOften() throws IOException {
+        agents.divide();
+        rotate(a, 4);
+        rotate(b, 4);
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertProblem(a, "secret-mismatch", "b and this node have incompatible cluster secrets");
+        assertProblem(b, "secret-mismatch", "a and this node have incompatible cluster secrets");
+        assertEquals(5, b.daemon().node().secret().epoch());
+        invite(a);
+        invite(b);
+    }
+
+    @Test
+    void aSeedThatFoundedAnotherClusterIsNoProblem() throws IOException {
+        a.daemon().leave(new LeaveRequest(false));
+        a.daemon().init(new InitRequest("a", null, List.of()));
+        agents.pass(SETTLE);
+
+        assertEquals(List.of(), b.daemon().status().problems());
+        assertAdmits(b);
+    }
+
+    /// An earlier release that is ahead of this node answers in the same way.
+    @Test
+    void aRefusalByAnUnidentifiedAgentIsReportedAsObservedUntilItStops() throws IOException {
+        agents.divide();
+        a.daemon().leave(new LeaveRequest(false));
+        a.daemon().init(new InitRequest("a", null, List.of()));
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertProblem(b, "secret-mismatch", "rejects this node's cluster secrets");
+        assertAdmits(b);
+
+        a.daemon().leave(new LeaveRequest(false));
+        agents.pass(SETTLE);
+        String problems = b.daemon().status().problems().toString();
+        assertFalse(problems.contains("secret"), problems);
+    }
+
+    @Test
+    void anEvictedNodeCannotMakeItsEvictorLeave() throws IOException {
+        agents.divide();
+        b.daemon().node().evict(new NodeRequest("a"));
+        a.daemon().node().evict(new NodeRequest("b"));
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertAdmits(b);
+    }
+
+    private void rotate(Agents.Agent agent, int times) throws IOException {
+        for (int i = 0; i < times; i++) {
+            agent.daemon().node().rotate();
+            agents.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    private static String invite(Agents.Agent agent) throws IOException {
+        return agent.daemon()
+                .node()
+                .invitations()
+                .create(new InviteRequest(null, null))
+                .invitation();
+    }
+
+    private void assertAdmits(Agents.Agent sound) throws IOException {
+        String problems = sound.daemon().status().problems().toString();
+        assertFalse(problems.contains("leave --force"), problems);
+        String cluster =
+                agents.new Agent("new")
+                        .daemon()
+                        .join(new JoinRequest(invite(sound), "new", List.of()))
+                        .cluster();
+        assertEquals(sound.daemon().status().cluster(), cluster);
+    }
+
+    private static void assertOutdated(Agents.Agent agent) {
+        Finding finding = assertProblem(agent, "secret-outdated", "this node missed too many");
+        assertTrue(finding.remedy().contains("warren leave --force"), finding::line);
+        assertThrows(RefusedException.class, () -> invite(agent));
+    }
+
+    private static Finding assertProblem(Agents.Agent agent, String code, String text) {
+        List<Finding> findings = agent.daemon().status().findings();
+        assertEquals(
+                List.of(code), findings.stream().map(Finding::code).toList(), findings::toString);
+        assertTrue(findings.getFirst().line().contains(text), findings::toString);
+        return findings.getFirst();
+    }
+}
