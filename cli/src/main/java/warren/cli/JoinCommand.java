@@ -68,8 +68,7 @@ final class JoinCommand {
             console.out().println(membership.jsonText());
         } else {
             if (membership.alreadyMember()) {
-                console.out()
-                        .println("This node is already a member; the invitation was not used.");
+                console.out().println("This node is already a member; no invitation was used up.");
             }
             MembershipText.print(membership, console.out());
         }

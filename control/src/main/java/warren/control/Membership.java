@@ -8,7 +8,7 @@ package warren.control;
 /// @param name the node's name
 /// @param id the node's id in hex
 /// @param address the node's address in the tunnel
-/// @param alreadyMember whether `join` found the node in that cluster and did nothing
+/// @param alreadyMember whether `join` found the node in that cluster and at most reconnected it
 /// @param peersUnreached whether `leave` reached none of the node's peers
 public record Membership(
         String cluster,

@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.cluster.join.JoinToken;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.ControlClient;
@@ -25,13 +23,14 @@ import warren.control.Status;
 import warren.lab.Capture;
 import warren.lab.Lan;
 import warren.lab.Machine;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// Who may join and who may not. A stranger on the underlay can change nothing.
 ///
 /// All steps use the same two machines, in order: b is refused at first, then joins, and stays.
 @Tag("root")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class JoinTest {
     @AutoClose private static Lan lan;
     private static WarrenNode a;

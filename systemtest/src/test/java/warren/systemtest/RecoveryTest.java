@@ -12,15 +12,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.control.JoinRequest;
 import warren.control.PeerStatus;
 import warren.lab.Command;
 import warren.lab.Lan;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// Nodes that come back after a change: with other underlay addresses, with a seed whose name
@@ -28,7 +27,7 @@ import warren.lab.WarrenNode;
 /// cluster, in order.
 @Tag("root")
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 final class RecoveryTest {
     private static final String SEED = "seed.wad.example";
 
@@ -147,6 +146,48 @@ final class RecoveryTest {
         a.startAgent();
         b.awaitAlivePeers(1);
         a.awaitAlivePeers(1);
+    }
+
+    @Test
+    @Order(6)
+    void joinReconnectsNodesThatBothMovedWithoutAName() {
+        stop(a, b);
+        hosts("");
+        readdress(a, 11, 12);
+        readdress(b, 23, 24);
+        a.startAgent();
+        b.startAgent();
+        a.warren("endpoint", "--auto").orFail();
+        String id = b.json("status").at("/node/id").asString();
+        String invitation = a.warren("invite").orFail().out();
+
+        assertEquals(1, b.warrenReading(invitation, "join", "-", "--name", "new").exit());
+        b.warrenReading(invitation, "join", "-").orFail();
+
+        a.awaitAlivePeers(1);
+        b.awaitAlivePeers(1);
+        assertEquals(id, b.json("status").at("/node/id").asString());
+    }
+
+    @Test
+    @Order(7)
+    void onlyTheNodeThatMissedFourRotationsIsToldToRejoin() {
+        stop(b);
+        for (int i = 0; i < 2; i++) {
+            assertEquals("", lockoutWarnings());
+        }
+        assertTrue(lockoutWarnings().contains("the next rotation or eviction locks out twin"));
+        assertTrue(lockoutWarnings().contains("locked out after missing too many rotations"));
+        b.startAgent();
+
+        b.awaitProblem("this node missed too many secret rotations (epoch 1 here, 5 on a)");
+        a.awaitProblem("twin missed too many secret rotations");
+        a.warren("invite").orFail();
+    }
+
+    /// Rotates the secret on a. With `--json`, only warnings go to standard error.
+    private static String lockoutWarnings() {
+        return a.warren("secret", "rotate", "--timeout", "0", "--json").orFail().err();
     }
 
     private static void stop(WarrenNode... nodes) {

@@ -15,7 +15,6 @@ import warren.agent.api.CniAnswer;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
-import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.loop.Loop;
@@ -27,7 +26,6 @@ import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
-import warren.cluster.join.Invitation;
 import warren.cluster.node.Instance;
 import warren.control.Explanation;
 import warren.control.Finding;
@@ -190,6 +188,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     private void resume() throws IOException {
         Migration.run(files);
+        StateRepair.run(host, files);
         SavedNode saved = files.load();
         if (saved == null) {
             return;
@@ -220,12 +219,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Membership join(JoinRequest request) throws IOException {
         JoinedNode present = joined;
-        if (present != null
-                && Invitation.hasPrefix(request.token())
-                && Redeemer.parse(request.token())
-                        .cluster()
-                        .equals(present.parts().node.cluster().id())) {
-            present.answers().requireMember();
+        if (present != null && new RepeatedJoin(present).run(request)) {
             return present.membership().withAlreadyMember();
         }
         return become(

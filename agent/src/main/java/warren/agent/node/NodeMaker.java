@@ -238,7 +238,7 @@ final class NodeMaker {
         }
     }
 
-    private static JoinToken token(String text) throws RefusedException {
+    static JoinToken token(String text) throws RefusedException {
         try {
             return JoinToken.parse(text);
         } catch (IllegalArgumentException e) {

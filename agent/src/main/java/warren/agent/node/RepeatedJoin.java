@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.invitation.Redeemer;
+import warren.agent.member.JoinDialer;
+import warren.agent.store.NodeSettings;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.JoinFailure;
+import warren.cluster.join.JoinToken;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.control.JoinRequest;
+import warren.control.Problem;
+import warren.control.RefusedException;
+
+/// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
+/// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
+final class RepeatedJoin {
+    /// @param issuer null for a token
+    private record Target(ClusterId cluster, List<HostPort> seeds, @Nullable NodeId issuer) {}
+
+    private final JoinedNode node;
+    private final NodeParts parts;
+
+    RepeatedJoin(JoinedNode node) {
+        this.node = node;
+        this.parts = node.parts();
+    }
+
+    /// Returns false if the request is for another cluster, or is a token and no peer is missing.
+    boolean run(JoinRequest request) throws IOException {
+        Target target = target(request.token());
+        if (!target.cluster().equals(parts.node.cluster().id())) {
+            return false;
+        }
+        List<HostPort> seeds = JoinSeeds.of(request.via(), target.seeds());
+        boolean reconnecting = request.via() != null || isDisconnected(target.issuer());
+        if (!reconnecting && target.issuer() == null) {
+            return false;
+        }
+        requireSameSettings(request);
+        if (reconnecting) {
+            reconnect(seeds, target.issuer());
+        }
+        node.answers().requireMember();
+        return true;
+    }
+
+    private static Target target(String text) throws RefusedException {
+        if (Invitation.hasPrefix(text)) {
+            Invitation invitation = Redeemer.parse(text);
+            return new Target(invitation.cluster(), invitation.seeds(), invitation.issuer().id());
+        }
+        JoinToken token = NodeMaker.token(text);
+        token.secret().destroy();
+        return new Target(token.cluster(), token.seeds(), null);
+    }
+
+    /// Whether the issuer is not alive. A token names no node, so any missing peer counts.
+    private boolean isDisconnected(@Nullable NodeId issuer) {
+        List<Member> members = parts.gossip.view().members();
+        if (issuer == null) {
+            return members.stream()
+                    .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
+        }
+        return !issuer.equals(parts.node.identity().id())
+                && members.stream()
+                        .noneMatch(it -> it.id().equals(issuer) && it.state() == MemberState.ALIVE);
+    }
+
+    /// These options take effect only on a new node, so they must match what this one has.
+    private void requireSameSettings(JoinRequest request) throws RefusedException {
+        NodeSettings settings = parts.settings.current();
+        if (request.name() != null && !request.name().equals(settings.name())) {
+            throw refused(
+                    "as " + settings.name() + ", and a node cannot be renamed",
+                    "omit --name; another name takes `warren leave` and a new join");
+        }
+        List<HostPort> endpoints =
+                NodeEndpoints.parse(request.endpoints(), parts.config.tunnelPort());
+        if (!endpoints.isEmpty()
+                && !Set.copyOf(endpoints).equals(Set.copyOf(settings.endpoints()))) {
+            throw refused(
+                    "with other endpoints",
+                    "omit --endpoint, and change them with `warren endpoint --set`");
+        }
+        if (request.allowOverlap()
+                && !parts.files.isOverlapAllowed()
+                && !parts.config.services().allowOverlap()) {
+            throw refused(
+                    "without --allow-overlap",
+                    "omit it, set `allow-overlap = on` in agent.conf and restart the agent");
+        }
+    }
+
+    private static RefusedException refused(String how, String hint) {
+        return new RefusedException(new Problem("this node has already joined " + how, hint));
+    }
+
+    private void reconnect(List<HostPort> seeds, @Nullable NodeId issuer) throws IOException {
+        JoinDialer.Welcome welcome;
+        try {
+            welcome = parts.rejoiner.joinAt(seeds, issuer);
+        } catch (JoinDialer.NotJoinedException e) {
+            node.answers().requireMember();
+            if (issuer != null && parts.settings.current().seeds().containsAll(seeds)) {
+                return; // a repeat, as from cloud-init: the agent keeps trying these addresses
+            }
+            throw new RefusedException(failure(e));
+        }
+        parts.reconciler.change(() -> saveSeeds(seeds));
+        parts.reconciler.awaitTunnel(welcome.joined().responder());
+    }
+
+    private static Problem failure(JoinDialer.NotJoinedException e) {
+        String hint =
+                e.reason() == null
+                        ? "start that member's agent and open its TCP port, or add `--via HOST`"
+                        : e.reason() == JoinFailure.WRONG_SECRET
+                                ? "compare `warren status` and `warren secret status` on both nodes"
+                                : null;
+        return new Problem("cannot reconnect: " + e.getMessage(), hint, e.reason() == null);
+    }
+
+    /// No record may advertise an address given with `--via`, so recovery needs it after a restart.
+    private void saveSeeds(List<HostPort> seeds) throws IOException {
+        NodeSettings old = parts.settings.current();
+        List<HostPort> merged =
+                Stream.concat(seeds.stream(), old.seeds().stream())
+                        .distinct()
+                        .limit(JoinToken.MAX_SEEDS)
+                        .toList();
+        if (!merged.equals(old.seeds())) {
+            parts.settings.save(
+                    new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
+        }
+    }
+}
