@@ -28,8 +28,8 @@ final class DnsExchange {
             throws IOException {
         byte[] response =
                 query.isTcp()
-                        ? overTcp(sockets, server, query.withId(id), timeout)
-                        : overUdp(sockets, server, query.withId(id), timeout);
+                        ? overTcp(sockets, server, query.forUpstream(id), timeout)
+                        : overUdp(sockets, server, query.forUpstream(id), timeout);
         return DnsHeader.withId(response, query.id());
     }
 

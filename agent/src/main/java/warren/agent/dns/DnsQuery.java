@@ -22,6 +22,8 @@ public final class DnsQuery {
 
     private static final int OPT = 41;
     private static final int OPT_LENGTH = 11;
+    private static final int OPTION_HEADER = 4;
+    private static final int COOKIE = 10;
     private static final int CLASS_IN = 1;
     private static final int MAX_LABEL = 63;
     private static final int MAX_NAME = 255;
@@ -119,9 +121,37 @@ public final class DnsQuery {
         return DnsHeader.id(bytes);
     }
 
-    /// A copy of the message with another ID.
-    byte[] withId(int id) {
-        return DnsHeader.withId(bytes, id);
+    /// A copy of the message with another ID and without cookies (RFC 7873).
+    ///
+    /// A client sees one server. Once that has returned a cookie, c-ares discards its responses
+    /// without one, which would be all of Warren's own.
+    byte[] forUpstream(int id) {
+        return DnsHeader.withId(withoutCookies(), id);
+    }
+
+    /// Leaves a message unchanged if its options are malformed, or if anything follows them, such
+    /// as
+    /// a signature.
+    private byte[] withoutCookies() {
+        int options = questionEnd + OPT_LENGTH;
+        if (!hasEdns() || options + DnsHeader.u16(bytes, options - 2) != bytes.length) {
+            return bytes;
+        }
+        ByteBuffer out = ByteBuffer.allocate(bytes.length).put(bytes, 0, options);
+        int at = options;
+        while (at < bytes.length) {
+            int left = bytes.length - at - OPTION_HEADER;
+            if (left < 0 || left < DnsHeader.u16(bytes, at + 2)) {
+                return bytes;
+            }
+            int length = OPTION_HEADER + DnsHeader.u16(bytes, at + 2);
+            if (DnsHeader.u16(bytes, at) != COOKIE) {
+                out.put(bytes, at, length);
+            }
+            at += length;
+        }
+        out.putShort(options - 2, (short) (out.position() - options));
+        return Arrays.copyOf(out.array(), out.position());
     }
 
     /// The longest response that the client accepts.

@@ -75,7 +75,7 @@ final class DockerUpstream implements Upstream, Closeable {
 
     private void send(int id, Pending query) {
         try {
-            connected().write(ByteBuffer.wrap(query.query.withId(id)));
+            connected().write(ByteBuffer.wrap(query.query.forUpstream(id)));
         } catch (IOException e) {
             reset(e);
         }
