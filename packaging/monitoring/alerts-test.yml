@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Run with `promtool test rules alerts-test.yml`. Samples are one minute apart.
+# Run with `promtool test rules alerts-test.yml`. Older versions of promtool have no default `interval`.
 rule_files: [alerts.yml]
 tests:
   - name: a restart and other jobs do not alert
+    interval: 1m
     input_series:
       - {series: 'up{job="warren", instance="a"}', values: 0x5}
       - {series: 'up{job="warren", instance="b"}', values: 1 1 0 1}
@@ -18,6 +19,7 @@ tests:
               summary: Prometheus cannot scrape a. Run `systemctl status warren` there.
 
   - name: a node has time to join
+    interval: 1m
     input_series:
       - {series: 'warren_joined{instance="a"}', values: 0x20}
       - {series: 'warren_joined{instance="b"}', values: 0x10 1x10}
@@ -31,6 +33,7 @@ tests:
               summary: a is not in a cluster. Run `warren status` there.
 
   - name: a single-node cluster and a node with a live peer are not isolated
+    interval: 1m
     input_series:
       - {series: 'warren_members{instance="a", state="alive"}', values: 1x5}
       - {series: 'warren_members{instance="a", state="dead"}', values: 2x5}
@@ -48,6 +51,7 @@ tests:
               summary: a reaches no other node. Run `warren doctor` there.
 
   - name: a dead member alerts once, and one that left does not
+    interval: 1m
     input_series:
       - {series: 'warren_node_info{instance="a", cluster="one"}', values: 1x30}
       - {series: 'warren_node_info{instance="b", cluster="one"}', values: 1x30}
@@ -66,6 +70,7 @@ tests:
               summary: Cluster one has dead members. Run `warren peers`.
 
   - name: an unreachable peer alerts once
+    interval: 1m
     input_series:
       - {series: 'warren_node_info{instance="a", cluster="one"}', values: 1x30}
       - {series: 'warren_node_info{instance="b", cluster="one"}', values: 1x30}
@@ -84,6 +89,7 @@ tests:
               summary: Nodes of cluster one report peer-unreachable. Run `warren web` to see which.
 
   - name: problems that have their own rule do not alert twice
+    interval: 1m
     input_series:
       - {series: 'warren_problems{instance="a", code="udp-blocked"}', values: 1x10}
       - {series: 'warren_problems{instance="a", code="peer-unreachable"}', values: 1x10}
@@ -99,6 +105,7 @@ tests:
               summary: a reports udp-blocked. Run `warren status` there for the remedy.
 
   - name: an advisory waits an hour
+    interval: 1m
     input_series:
       - {series: 'warren_problems{instance="a", code="key-rotation-overdue"}', values: 1x60}
       - {series: 'warren_problems{instance="a", code="udp-blocked"}', values: 1x60}
@@ -112,6 +119,7 @@ tests:
               summary: a reports key-rotation-overdue. Run `warren status` there for the remedy.
 
   - name: only a cluster above the threshold is short of addresses
+    interval: 1m
     input_series:
       - {series: 'warren_node_info{instance="a", cluster="one"}', values: 1x30}
       - {series: 'warren_node_info{instance="b", cluster="one"}', values: 1x30}
@@ -132,6 +140,7 @@ tests:
               summary: Nodes of cluster one have claimed 95% of its addresses.
 
   - name: a burst and a trickle of drops do not alert
+    interval: 1m
     input_series:
       - {series: 'warren_tunnel_dropped_packets_total{instance="a", reason="replay"}', values: 0+60000x20}
       - {series: 'warren_tunnel_dropped_packets_total{instance="b", reason="replay"}', values: 0x12 900000x8}
