@@ -76,6 +76,15 @@ need_jdk() {
     export JAVA_HOME=$jdk_home
 }
 
+# Red Hat's and Fedora's JDKs have their JMOD files in a separate package. jlink can work without them, as Temurin's does,
+# but not from a runtime whose files the distribution has modified.
+need_jmods() {
+    local owner
+    [[ ! -e $JAVA_HOME/jmods/java.base.jmod && $(package_manager) == dnf ]] || return 0
+    owner=$(rpm -qf --queryformat '%{NAME}' "$JAVA_HOME/bin/jlink" 2>/dev/null) || return 0
+    [[ $owner != java-*-openjdk-devel* ]] || install_packages "${owner/-devel/-jmods}"
+}
+
 # Succeeds when something that the product is made of changed after the last good build. Directories count too:
 # a removed file changes its directory.
 is_stale() {

@@ -26,6 +26,7 @@ build_packages() (
     shift 2
     [[ $(uname -m) =~ ^(x86_64|aarch64)$ ]] || die "packages need an amd64 or arm64 machine"
     need_jdk
+    need_jmods
     need_commands flock find strip unzip gzip tar
     umask 022
     mkdir -p "$root/target" && exec 9>"$root/target/build.lock" && flock 9 || exit 1

@@ -40,6 +40,43 @@ final class PackageSetupTest {
         assertEquals(List.of(DNF_INSTALL + "java-25-openjdk-devel"), shell.calls("dnf install"));
     }
 
+    /// Red Hat's `jlink` needs the JMOD files, and `-devel` does not depend on them.
+    @Test
+    void packagingInstallsTheJmodsOfAnInstalledRedHatJdk() throws Exception {
+        shell.mock("dnf", "");
+        shell.mock("rpm", "echo java-25-openjdk-devel");
+        stage("");
+        assertEquals(List.of(DNF_INSTALL + "java-25-openjdk-jmods"), shell.calls("dnf install"));
+    }
+
+    @Test
+    void packagingInstallsNoJmodsForOtherJdksOrTwice() throws Exception {
+        shell.mock("dnf", "");
+        shell.mock("rpm", "echo temurin-25-jdk");
+        stage("");
+        shell.mock("rpm", "echo file is not owned by any package; false");
+        stage("");
+        shell.mock("rpm", "echo java-25-openjdk-devel");
+        stage("mkdir fixture/jmods; touch fixture/jmods/java.base.jmod");
+        assertEquals(List.of(), shell.calls("dnf install"));
+    }
+
+    /// Builds a package up to the step that runs `jlink`.
+    private void stage(String preparation) throws Exception {
+        for (String tool : List.of("strip", "unzip")) {
+            shell.mock(tool, "");
+        }
+        shell.assertFails(
+                preparation
+                        + """
+
+                        echo 'exit 1' >packaging/stage
+                        . "$PACKAGING/../scripts/package.sh"
+                        WARREN_JAVA_HOME=$root/fixture build_packages output '' rpm
+                        """,
+                "could not stage");
+    }
+
     @Test
     void anOrdinaryUserIsToldTheCommand() throws Exception {
         shell.mock("dnf", "");
