@@ -19,6 +19,9 @@ final class CniCommand {
 
     private static int run(Words words, Console console) throws IOException, UsageException {
         boolean enable = DockerCommand.isEnable(words.operand(0));
+        if (enable) {
+            PodmanBackend.letPodmanSelect();
+        }
         CniSetup setup = console.client().cni(enable);
         if (words.has(Option.JSON)) {
             console.out().println(setup.jsonText());

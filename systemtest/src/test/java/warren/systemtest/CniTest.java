@@ -233,6 +233,21 @@ final class CniTest {
         return a.machine().runWithInput(input, plugin, subcommand, "/run/netns/web");
     }
 
+    /// Podman 4 selects its backend permanently at its first run, and takes any CNI network for a
+    /// sign that the host uses CNI. It only checks that netavark exists.
+    @Test
+    void enablingDoesNotSwitchANewPodmanToCni() {
+        b.warren("cni", "disable").orFail();
+        b.machine()
+                .sh(
+                        "rm -f /var/lib/containers /etc/containers; install -D /bin/false /usr/local/libexec/podman/netavark");
+        b.machine().export("STORAGE_DRIVER", "vfs");
+        b.warren("cni", "enable").orFail();
+        assertEquals(
+                "netavark",
+                b.machine().sh("podman info --format '{{.Host.NetworkBackend}}'").strip());
+    }
+
     /// What Podman 5 calls, with and without an agent.
     @Test
     void netavarkStartsTheSamePlugin() {
