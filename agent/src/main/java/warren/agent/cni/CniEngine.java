@@ -2,9 +2,12 @@
 package warren.agent.cni;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;
 import warren.agent.store.NodeFiles;
@@ -15,6 +18,8 @@ import warren.control.Finding;
 
 /// This machine's runtimes that use CNI, once a user has enabled them. Thread-safe.
 public final class CniEngine {
+    private static final Logger LOG = System.getLogger(CniEngine.class.getName());
+
     private final NodeFiles files;
     private final CniNetwork network;
     private final CniInstallation installation = new CniInstallation(Path.of("/"));
@@ -22,6 +27,24 @@ public final class CniEngine {
     public CniEngine(NodeFiles files, ClusterDescriptor cluster, Attachments attachments) {
         this.files = files;
         this.network = new CniNetwork(cluster, attachments);
+        updateLinks();
+    }
+
+    /// Earlier releases did not link the plugins that `/opt/cni/bin` hides.
+    private void updateLinks() {
+        try {
+            if (files.isCniEnabled()) {
+                installation.updateLinks(plugin());
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot update the CNI plugin links reason={0}", e.toString());
+        }
+    }
+
+    private static Path plugin() throws IOException {
+        return Path.of(Launcher.ofThisProcess().getFirst())
+                .resolveSibling("../lib/cni")
+                .normalize();
     }
 
     public CniNetwork network() {
@@ -30,30 +53,34 @@ public final class CniEngine {
 
     public List<Finding> problems() {
         try {
-            if (!files.isCniEnabled()) {
-                return List.of();
-            }
-        } catch (IOException _) { // the state directory has its own check
+            String problem = files.isCniEnabled() ? installationProblem() : null;
+            return problem == null
+                    ? List.of()
+                    : List.of(
+                            ProblemCode.CNI_FILES_MISSING
+                                    .of(problem, "install the files again")
+                                    .withCommand("warren cni enable"));
+        } catch (IOException _) { // nothing was observed, and the state directory has its own check
             return List.of();
         }
-        String missing =
-                installation.missing().stream()
-                        .map(Path::toString)
-                        .collect(Collectors.joining(" and "));
-        return missing.isEmpty()
-                ? List.of()
-                : List.of(
-                        ProblemCode.CNI_FILES_MISSING
-                                .of(
-                                        "CNI is enabled, but runtimes cannot find " + missing,
-                                        "install the files again")
-                                .withCommand("warren cni enable"));
+    }
+
+    private @Nullable String installationProblem() throws IOException {
+        List<Path> missing = installation.missing();
+        if (!missing.isEmpty()) {
+            return "CNI is enabled, but runtimes cannot find "
+                    + missing.stream().map(Path::toString).collect(Collectors.joining(" and "));
+        }
+        Path hidden = installation.hiddenDirectory();
+        return hidden == null
+                ? null
+                : "/opt/cni/bin, the only plugin directory that nerdctl and ctr use, lacks plugins that are in "
+                        + hidden;
     }
 
     public CniSetup enable() throws IOException {
         files.enableCni(true);
-        Path launcher = Path.of(Launcher.ofThisProcess().getFirst());
-        return installation.install(launcher.resolveSibling("../lib/cni").normalize());
+        return installation.install(plugin());
     }
 
     public CniSetup disable() throws IOException {

@@ -24,11 +24,6 @@ final class CniInstallation {
 
     private static final String CONFIGURATION = "etc/cni/net.d/10-warren.conflist";
 
-    /// Where runtimes look for plugins: those that are built as their authors publish them,
-    /// Debian's, and Fedora's. Each gets all that the configuration names.
-    private static final List<String> DIRECTORIES =
-            List.of("opt/cni/bin", "usr/lib/cni", "usr/libexec/cni");
-
     /// Where Podman's netavark looks for plugins first. Few systems have it.
     private static final String NETAVARK = "usr/local/libexec/netavark";
 
@@ -39,10 +34,13 @@ final class CniInstallation {
             List.of(new Chained("portmap", "portMappings"), new Chained("bandwidth", "bandwidth"));
 
     private final Path root;
+    private final PluginDirectories directories;
 
     /// @param root of the machine's files
     CniInstallation(Path root) {
         this.root = root;
+        this.directories =
+                new PluginDirectories(root, NAME, CHAINED.stream().map(Chained::plugin).toList());
     }
 
     /// Installs it, or brings it up to date.
@@ -61,20 +59,16 @@ final class CniInstallation {
                             "the CNI plugin, a Perl script, does not start: " + e.getMessage(),
                             "install /usr/bin/perl; on Fedora and RHEL: dnf install perl-interpreter"));
         }
-        Files.createDirectories(root.resolve(DIRECTORIES.getFirst()));
-        List<Path> directories = directories();
-        for (Path directory : directories) {
-            link(directory, launcher);
-        }
+        directories.link(launcher);
         Path netavark = root.resolve(NETAVARK);
         boolean _ = netavark.toFile().mkdirs(); // not where `/usr` is read-only
         if (Files.isWritable(netavark)) {
-            link(netavark, launcher);
+            PluginDirectories.replaceLink(netavark.resolve(NAME), launcher);
         }
         List<Chained> present = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (Chained next : CHAINED) {
-            if (share(next.plugin(), directories)) {
+            if (directories.find(next.plugin()) != null) {
                 present.add(next);
             } else {
                 missing.add(next.plugin());
@@ -94,81 +88,40 @@ final class CniInstallation {
                 || Stream.of(names).noneMatch(name -> name.endsWith(NAME + ".conflist"))) {
             missing.add(configuration);
         }
-        Path plugin = root.resolve(DIRECTORIES.getFirst()).resolve(NAME);
+        Path plugin = directories.primaryLink();
         if (!Files.exists(plugin)) {
             missing.add(plugin);
         }
         return missing;
     }
 
-    private static void link(Path directory, Path launcher) throws IOException {
-        Path link = directory.resolve(NAME);
-        Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, launcher);
+    /// A directory with plugins that Warren's `/opt/cni/bin` hides from nerdctl; null if none.
+    @Nullable Path hiddenDirectory() throws IOException {
+        List<Path> hidden = directories.hidden();
+        return hidden.isEmpty() ? null : hidden.getFirst().getParent();
     }
 
-    /// Removes what [#install] made.
+    /// Links hidden plugins if this launcher is the installed one. Leaves the configuration, which
+    /// may have been edited.
+    void updateLinks(Path launcher) throws IOException {
+        if (hiddenDirectory() != null && Files.isSameFile(directories.primaryLink(), launcher)) {
+            directories.link(launcher);
+        }
+    }
+
+    /// Removes what [#install] made, except `/etc/cni/net.d`: containerd exits if that is deleted.
     CniSetup remove() throws IOException {
         Files.deleteIfExists(root.resolve(CONFIGURATION));
         Files.deleteIfExists(root.resolve(NETAVARK).resolve(NAME));
-        for (Path directory : directories()) {
-            Files.deleteIfExists(directory.resolve(NAME));
-            for (Chained next : CHAINED) {
-                Path plugin = directory.resolve(next.plugin());
-                if (isShared(plugin)) {
-                    Files.delete(plugin);
-                }
-            }
-        }
+        directories.unlink();
         return new CniSetup(NAME, "/" + CONFIGURATION, List.of());
-    }
-
-    /// Those that are there. A system's own may be read-only, and is left out then.
-    private List<Path> directories() {
-        return DIRECTORIES.stream().map(root::resolve).filter(Files::isWritable).toList();
-    }
-
-    /// Links a plugin from where it is installed to the directories without it; false if it is
-    /// nowhere.
-    private boolean share(String plugin, List<Path> directories) throws IOException {
-        Path installed = installed(plugin);
-        if (installed == null) {
-            return false;
-        }
-        for (Path directory : directories) {
-            Path here = directory.resolve(plugin);
-            if (!Files.exists(here)) {
-                Files.deleteIfExists(here); // a link to one that was removed
-                Files.createSymbolicLink(here, installed);
-            }
-        }
-        return true;
-    }
-
-    private @Nullable Path installed(String plugin) throws IOException {
-        for (String directory : DIRECTORIES) {
-            Path file = root.resolve(directory).resolve(plugin);
-            if (Files.isExecutable(file) && !isShared(file)) {
-                return file;
-            }
-        }
-        return null;
-    }
-
-    /// Whether a plugin is a link of ours to another of the directories.
-    private boolean isShared(Path plugin) throws IOException {
-        if (!Files.isSymbolicLink(plugin)) {
-            return false;
-        }
-        Path directory = Files.readSymbolicLink(plugin).getParent();
-        return DIRECTORIES.stream().map(root::resolve).anyMatch(each -> each.equals(directory));
     }
 
     /// One version applies to the whole chain. It is 1.0.0 unless a plugin predates that, as those
     /// of Debian 11 and Ubuntu 22.04 do.
     private String version(List<Chained> chained) throws IOException {
         for (Chained next : chained) {
-            Path plugin = installed(next.plugin());
+            Path plugin = directories.find(next.plugin());
             List<String> supported = plugin == null ? List.of() : PluginVersions.of(plugin);
             if (supported.contains("0.4.0") && !supported.contains("1.0.0")) {
                 return "0.4.0";

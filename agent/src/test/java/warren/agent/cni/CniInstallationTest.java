@@ -3,6 +3,7 @@ package warren.agent.cni;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,9 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.RefusedException;
@@ -49,7 +53,98 @@ class CniInstallationTest {
         }
     }
 
-    /// `ctr` looks in `/opt/cni/bin`, and Debian's plugins are in `/usr/lib/cni`.
+    /// The first plugin directory that exists, which is the only one that nerdctl uses.
+    private Path nerdctlDirectory() {
+        return Stream.of(
+                        "opt/cni/bin",
+                        "usr/local/libexec/cni",
+                        "usr/local/lib/cni",
+                        "usr/libexec/cni",
+                        "usr/lib/cni")
+                .map(root::resolve)
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"usr/lib/cni", "usr/libexec/cni", "usr/local/libexec/cni", "opt/cni/bin"})
+    void nerdctlKeepsItsPluginsWhileEnabledAndAfterwards(String directory) throws IOException {
+        Path bridge = program(directory + "/bridge");
+        program(directory + "/portmap");
+        for (int i = 0; i < 2; i++) {
+            assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
+            assertEquals(bridge, nerdctlDirectory().resolve("bridge").toRealPath());
+            assertEquals(launcher, nerdctlDirectory().resolve("warren").toRealPath());
+        }
+        installation.remove();
+        assertEquals(root.resolve(directory), nerdctlDirectory());
+        assertEquals(List.of("bridge", "portmap"), in(directory));
+    }
+
+    @Test
+    void linksThatTheOperatorMadeAreKept() throws IOException {
+        Path bin = Files.createDirectories(root.resolve("opt/cni/bin"));
+        for (String plugin : List.of("bridge", "portmap")) {
+            Files.createSymbolicLink(bin.resolve(plugin), program("usr/lib/cni/" + plugin));
+        }
+        program("usr/lib/cni/tuning");
+        installation.install(launcher);
+        assertEquals(List.of("bridge", "portmap", "warren"), in("opt/cni/bin"));
+        installation.remove();
+        assertEquals(List.of("bridge", "portmap"), in("opt/cni/bin"));
+    }
+
+    @Test
+    void aPluginDirectoryThatIsALinkIsKept() throws IOException {
+        Path debian = program("usr/lib/cni/portmap").getParent();
+        Files.createSymbolicLink(
+                Files.createDirectories(root.resolve("opt/cni")).resolve("bin"), debian);
+        installation.install(launcher);
+        assertEquals(List.of("portmap", "warren"), in("opt/cni/bin"));
+        installation.remove();
+        assertEquals(List.of("portmap"), in("opt/cni/bin"));
+    }
+
+    /// What releases 3e15212 and 110ed4d3 installed on Debian.
+    private void enableAsEarlierRelease() throws IOException {
+        program("usr/lib/cni/bridge");
+        Path bin = Files.createDirectories(root.resolve("opt/cni/bin"));
+        Files.createSymbolicLink(bin.resolve("portmap"), program("usr/lib/cni/portmap"));
+        Files.createSymbolicLink(bin.resolve("warren"), launcher);
+    }
+
+    @Test
+    void theLinksOfAnEarlierReleaseAreRemoved() throws IOException {
+        enableAsEarlierRelease();
+        installation.remove();
+        assertEquals(root.resolve("usr/lib/cni"), nerdctlDirectory());
+    }
+
+    @Test
+    void theLinksOfAnEarlierReleaseAreCompletedWithoutWritingTheConfiguration() throws IOException {
+        enableAsEarlierRelease();
+        installation.updateLinks(program("another/installation/cni"));
+        assertEquals(List.of("portmap", "warren"), in("opt/cni/bin"));
+        installation.updateLinks(launcher);
+        assertEquals(List.of("bridge", "portmap", "warren"), in("opt/cni/bin"));
+        assertFalse(Files.exists(root.resolve("etc")));
+    }
+
+    @Test
+    void pluginsInstalledLaterAreReportedAsHiddenUntilEnabledAgain() throws IOException {
+        installation.install(launcher);
+        assertNull(installation.hiddenDirectory());
+        Path bridge = program("usr/lib/cni/bridge");
+        assertEquals(root.resolve("usr/lib/cni"), installation.hiddenDirectory());
+        installation.install(launcher);
+        assertNull(installation.hiddenDirectory());
+        Files.delete(bridge);
+        installation.install(launcher);
+        assertEquals(List.of("warren"), in("opt/cni/bin"));
+    }
+
     @Test
     void reportsDeletedFilesButNotARenamedConfiguration() throws IOException {
         installation.install(launcher);
@@ -67,7 +162,7 @@ class CniInstallationTest {
         program("usr/lib/cni/tuning");
         assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
         assertEquals(List.of("warren", "portmap"), plugins());
-        assertEquals(List.of("portmap", "warren"), in("opt/cni/bin"));
+        assertEquals(List.of("portmap", "tuning", "warren"), in("opt/cni/bin"));
         assertEquals(launcher, root.resolve("opt/cni/bin/warren").toRealPath());
         assertEquals(launcher, root.resolve("usr/local/libexec/netavark/warren").toRealPath());
 
