@@ -3,7 +3,6 @@ package warren.agent.container;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.control.MalformedJsonException;
 import warren.linux.namespace.NamespaceId;
@@ -22,8 +22,6 @@ import warren.net.IpAddress;
 /// `containers.json`: the attached containers, so that a restarted agent can adopt them. Confined
 /// to the reconcile loop.
 public final class ContainerFile {
-    private static final String NAME = "containers.json";
-
     private final StateDirectory directory;
 
     public ContainerFile(StateDirectory directory) {
@@ -31,32 +29,37 @@ public final class ContainerFile {
     }
 
     public List<Container> load() throws IOException {
-        byte[] file = directory.read(NAME);
+        byte[] file = directory.read(NodeFiles.CONTAINERS);
         if (file == null) {
             return List.of();
         }
         try {
-            List<Container> containers = new ArrayList<>();
+            return parse(file);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    "cannot use " + directory.path(NodeFiles.CONTAINERS) + ": " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /// @throws IllegalArgumentException saying what is wrong
+    static List<Container> parse(byte[] file) {
+        try {
             JsonNode all = JsonMapper.shared().readTree(file);
             if (!all.isArray()) { // an empty file too: reading it as none would free addresses
                 throw new IllegalArgumentException("not a list of containers");
             }
-            for (JsonNode tree : all) {
-                containers.add(container(tree));
-            }
-            return containers;
+            return all.valueStream().map(ContainerFile::container).toList();
         } catch (JacksonException e) {
-            throw unusable(MalformedJsonException.of(e));
-        } catch (IllegalArgumentException e) {
-            throw unusable(e);
+            throw new IllegalArgumentException(MalformedJsonException.of(e).getMessage(), e);
         }
     }
 
-    private IOException unusable(Exception e) {
-        return new IOException("cannot use " + directory.path(NAME) + ": " + e.getMessage(), e);
+    void save(Collection<Container> containers) throws IOException {
+        directory.write(NodeFiles.CONTAINERS, encode(containers));
     }
 
-    void save(Collection<Container> containers) throws IOException {
+    static byte[] encode(Collection<Container> containers) {
         ArrayNode all = JsonMapper.shared().createArrayNode();
         for (Container container : containers) {
             ObjectNode tree =
@@ -71,7 +74,7 @@ public final class ContainerFile {
                 tree.put("device", namespace.device()).put("inode", namespace.inode());
             }
         }
-        directory.write(NAME, JsonMapper.shared().writeValueAsBytes(all));
+        return JsonMapper.shared().writeValueAsBytes(all);
     }
 
     private static void write(ContainerNames names, ObjectNode tree) {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
@@ -41,8 +42,6 @@ import warren.net.IpPrefix;
 /// it, and freed on disk only after the container has lost it.
 public final class Containers {
     private static final Logger LOG = System.getLogger(Containers.class.getName());
-
-    private static final String ADDRESSES = "addresses";
 
     /// How long an address stays reserved for a container. Attaching takes milliseconds.
     private static final long RESERVED_NANOS = 60_000_000_000L;
@@ -79,12 +78,12 @@ public final class Containers {
         this.network = network;
         this.plan = loadPlan(network, self, random);
         file.load().forEach(container -> attached.put(container.name(), container));
-        releaseStrays();
+        matchPlanToContainers();
     }
 
     private AddressPlan loadPlan(OverlayNetwork network, NodeId self, RandomGenerator random)
             throws IOException {
-        byte[] saved = directory.read(ADDRESSES);
+        byte[] saved = directory.read(NodeFiles.ADDRESSES);
         if (saved == null) {
             return new AddressPlan(network, self, random);
         }
@@ -92,14 +91,17 @@ public final class Containers {
             return AddressPlan.parse(saved, network, self, random);
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "cannot use " + directory.path(ADDRESSES) + ": " + e.getMessage(), e);
+                    "cannot use " + directory.path(NodeFiles.ADDRESSES) + ": " + e.getMessage(), e);
         }
     }
 
-    /// An address that was given and whose container never came to be: the agent ended in between.
-    /// What an engine reserved is held until it releases it.
-    private void releaseStrays() throws IOException {
+    /// Adds the addresses that a rebuilt or outdated plan lacks, and releases those whose container
+    /// was never attached because the agent stopped in between. An engine releases its own.
+    private void matchPlanToContainers() throws IOException {
         boolean any = false;
+        for (Container container : attached.values()) {
+            any |= plan.adopt(container.name(), container.address());
+        }
         for (String name : List.copyOf(plan.allocations().keySet())) {
             if (Container.isName(name) && !attached.containsKey(name)) {
                 any |= plan.release(name);
@@ -511,6 +513,6 @@ public final class Containers {
     }
 
     private void savePlan() throws IOException {
-        directory.write(ADDRESSES, plan.toBytes());
+        directory.write(NodeFiles.ADDRESSES, plan.toBytes());
     }
 }

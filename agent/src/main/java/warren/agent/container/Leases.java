@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -20,7 +21,6 @@ import warren.net.IpAddress;
 /// or write them stops nothing. Confined to the reconcile loop.
 final class Leases {
     private static final Logger LOG = System.getLogger(Leases.class.getName());
-    private static final String FILE = "leases.json";
     private static final int LIMIT = 1024;
 
     private final StateDirectory directory;
@@ -31,7 +31,7 @@ final class Leases {
         this.directory = directory;
         this.network = network;
         try {
-            byte[] saved = directory.read(FILE);
+            byte[] saved = directory.read(NodeFiles.LEASES);
             if (saved != null) {
                 JsonMapper.shared()
                         .readTree(saved)
@@ -72,7 +72,7 @@ final class Leases {
         Map<String, String> json = new LinkedHashMap<>();
         leases.forEach(lease -> json.put(lease.address().toString(), lease.owner()));
         try {
-            directory.write(FILE, JsonMapper.shared().writeValueAsBytes(json));
+            directory.write(NodeFiles.LEASES, JsonMapper.shared().writeValueAsBytes(json));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot save address leases reason={0}", e.getMessage());
         }

@@ -211,6 +211,13 @@ public record NodeNetwork(
         return AssignedAddress.bare(link.index(), address, address.bits());
     }
 
+    /// Whether this is the host's end of a container's veth pair.
+    public static boolean isContainerLink(Link link) {
+        return Snapshot.isOurs(link)
+                && "veth".equals(link.kind())
+                && link.name().startsWith(CONTAINER_LINKS);
+    }
+
     /// What a link of Warren starts with: its mark.
     public static LinkSettings marked() {
         return LinkSettings.NONE.withAlias(Kernel.ALIAS);

@@ -6,17 +6,20 @@ import java.net.SocketException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.container.ContainerRecovery;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.Wish;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.StateProblems;
 import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
 import warren.control.Problem;
@@ -41,18 +44,16 @@ final class Footprint {
     /// A description of what is left of a node although its records are missing; null if nothing
     /// is.
     @Nullable Finding remains() throws IOException {
-        String lost = null;
         if (files.hasRemains()) {
-            lost = "the records of a node are missing in ";
-        } else if (tunnelRuns()) {
-            lost = "the tunnel of a node runs, but its state is missing in ";
+            return StateProblems.recordsMissing(files.directory());
         }
-        return lost == null
-                ? null
-                : ProblemCode.STATE_MISSING.of(
-                        lost + config.stateDirectory(),
-                        "restore it and the agent resumes automatically, or remove what is"
-                                + " left with `warren leave --force`");
+        return tunnelRuns()
+                ? ProblemCode.STATE_MISSING.of(
+                        "the tunnel of a node runs, but its state is missing in "
+                                + config.stateDirectory(),
+                        "restore it and the agent resumes automatically; without a backup, remove"
+                                + " what is left with `warren leave --force`")
+                : null;
     }
 
     private boolean tunnelRuns() throws IOException {
@@ -67,7 +68,19 @@ final class Footprint {
         files.directory().delete(NodeFiles.PENDING_JOIN);
         files.forget();
         tunnel.remove();
+        deleteContainerLinks();
         clearKernel();
+    }
+
+    /// A node that could not run has not detached its containers.
+    private void deleteContainerLinks() throws IOException {
+        try (Kernel kernel = host.openKernel()) {
+            for (Link link : kernel.snapshot().links()) {
+                if (NodeNetwork.isContainerLink(link)) {
+                    kernel.apply(new Change.DeleteLink(link.index()));
+                }
+            }
+        }
     }
 
     /// Removes the routes, the VXLAN device and the firewall rules, and restores the sysctls.
@@ -87,6 +100,7 @@ final class Footprint {
         try (PacketFilter filter = host.openFilter(config.runDirectory())) {
             filter.remove();
         }
+        ContainerRecovery.deleteBackup(config.runDirectory());
     }
 
     /// Makes sure that after a failure this machine is not a node, even when the agent restarts.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
+import warren.agent.container.ContainerRecovery;
 import warren.agent.container.Containers;
 import warren.agent.container.Plug;
 import warren.agent.engine.DockerEngine;
@@ -91,6 +92,8 @@ final class NodeParts {
         this.files = files;
         this.kernel = kernel;
         this.plug = plug;
+        new ContainerRecovery(files.directory(), config.runDirectory(), node, host.random())
+                .run(kernel);
         Containers containers =
                 new Containers(
                         files.directory(),

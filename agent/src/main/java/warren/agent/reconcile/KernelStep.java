@@ -278,11 +278,7 @@ final class KernelStep {
         Set<String> known = new HashSet<>();
         containers.all().forEach(container -> known.add(container.hostInterface()));
         for (Link link : snapshot.links()) {
-            boolean pair =
-                    Snapshot.isOurs(link)
-                            && "veth".equals(link.kind())
-                            && link.name().startsWith(NodeNetwork.CONTAINER_LINKS);
-            if (pair && !known.contains(link.name())) {
+            if (NodeNetwork.isContainerLink(link) && !known.contains(link.name())) {
                 kernel.apply(new Change.DeleteLink(link.index()));
             }
         }

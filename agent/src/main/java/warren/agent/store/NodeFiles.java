@@ -2,6 +2,8 @@
 package warren.agent.store;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -10,8 +12,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
@@ -63,6 +65,8 @@ import warren.net.PublicKey;
 /// | `pending-peers`   | members not met since the migration         | migration, gossip loop  |
 /// | `flat-overlay`    | the cluster's ID, if its overlay is flat    | migration, join         |
 /// | `format-1/`       | the files as they were before the migration | migration               |
+///
+/// Declare each file's name here: `LostStateTest` damages every file that this class names.
 public final class NodeFiles {
     public static final String BACKUP = "format-1";
 
@@ -89,13 +93,15 @@ public final class NodeFiles {
     public static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
-    private static final String LEASES = "leases.json";
+    public static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     private static final String DOCKER = "docker";
     private static final String CNI = "cni";
     private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String PENDING_PEERS = "pending-peers";
     private static final String FLAT_OVERLAY = "flat-overlay";
+
+    private static final Logger LOG = System.getLogger(NodeFiles.class.getName());
 
     /// 32 bytes in base64, and a newline.
     private static final int KEY_LINE_LENGTH = 45;
@@ -114,7 +120,7 @@ public final class NodeFiles {
     ///
     /// @throws IOException naming the file that is missing or damaged; no file is changed
     public @Nullable SavedNode load() throws IOException {
-        return load(() -> read(TUNNEL_KEY, NodeFiles::tunnelKey));
+        return load(() -> read(TUNNEL_KEY, NodeFiles::tunnelKey, StateProblems.UNIQUE));
     }
 
     /// Whether the WireGuard key is missing or damaged, and the node would load with another.
@@ -122,7 +128,7 @@ public final class NodeFiles {
     /// @throws IOException like [#load], for the other files
     public boolean lacksOnlyTunnelKey() throws IOException {
         try {
-            PrivateKey _ = read(TUNNEL_KEY, NodeFiles::tunnelKey);
+            PrivateKey _ = read(TUNNEL_KEY, NodeFiles::tunnelKey, StateProblems.UNIQUE);
             return false;
         } catch (ProblemException _) {
             return load(() -> new PrivateKey(new byte[32])) != null;
@@ -135,12 +141,12 @@ public final class NodeFiles {
 
     private @Nullable SavedNode load(KeySource tunnelKey) throws IOException {
         refuseNewer();
-        byte[] file = directory.read(RECORDS);
-        if (file == null) {
+        if (directory.read(RECORDS) == null) {
             return null;
         }
-        StateFiles.Records records = parsed(RECORDS, file, StateFiles::parseRecords);
-        Identity identity = read(IDENTITY, StateFiles::parseIdentity);
+        StateFiles.Records records =
+                read(RECORDS, StateFiles::parseRecords, StateProblems.SHARED_IF_ANY);
+        Identity identity = read(IDENTITY, StateFiles::parseIdentity, StateProblems.UNIQUE);
         List<KnownNode> others = new ArrayList<>();
         NodeRecord own = null;
         for (KnownNode node : records.nodes()) {
@@ -152,16 +158,40 @@ public final class NodeFiles {
         }
         if (own == null) {
             throw new ProblemException(
-                    problem(RECORDS, "this node's own record is not in it"), null);
+                    StateProblems.damaged(
+                            directory.path(RECORDS),
+                            "this node's own record is not in it",
+                            StateProblems.SHARED_IF_ANY),
+                    null);
         }
+        boolean alone = others.stream().noneMatch(node -> node.state().isListed());
         return new SavedNode(
                 identity,
                 tunnelKey.get(),
-                secrets().secrets(),
-                read(SETTINGS, NodeSettings::parse),
+                read(
+                                SECRETS,
+                                file -> parseSecrets(file, records.cluster().id()),
+                                alone ? StateProblems.UNIQUE : StateProblems.SHARED)
+                        .secrets(),
+                settings(own),
                 records.cluster().withFlatNetwork(isFlat(records.cluster().id())),
                 own,
                 others);
+    }
+
+    private static StateFiles.SecretsFile parseSecrets(byte[] file, ClusterId cluster) {
+        StateFiles.SecretsFile secrets = StateFiles.parseSecrets(file);
+        if (!secrets.cluster().equals(cluster)) {
+            throw new IllegalArgumentException("it belongs to another cluster");
+        }
+        return secrets;
+    }
+
+    private NodeSettings settings(NodeRecord own) throws IOException {
+        return read(
+                SETTINGS,
+                NodeSettings::parse,
+                what -> StateProblems.settings(directory.path(SETTINGS), what, own));
     }
 
     /// Checks all files before any is parsed: a later release may have dropped or changed others,
@@ -181,9 +211,20 @@ public final class NodeFiles {
         }
     }
 
+    /// The file names the cluster only because an older release's `leave` keeps it. So an empty or
+    /// truncated one counts, unless it names another cluster.
     private boolean isFlat(ClusterId cluster) throws IOException {
         byte[] file = directory.read(FLAT_OVERLAY);
-        return file != null && cluster.equals(parsed(FLAT_OVERLAY, file, NodeFiles::clusterId));
+        if (file == null) {
+            return false;
+        }
+        String text = new String(file, StandardCharsets.US_ASCII).strip();
+        return cluster.toString().startsWith(text)
+                || cluster.equals(
+                        read(
+                                FLAT_OVERLAY,
+                                NodeFiles::clusterId,
+                                "restore it, or empty it, and the agent resumes automatically"));
     }
 
     private static ClusterId clusterId(byte[] file) {
@@ -191,10 +232,12 @@ public final class NodeFiles {
     }
 
     public List<PendingPeer> pendingPeers(ClusterId cluster) throws IOException {
-        byte[] file = directory.read(PENDING_PEERS);
-        return file == null
+        return directory.read(PENDING_PEERS) == null
                 ? List.of()
-                : parsed(PENDING_PEERS, file, bytes -> PendingPeersFile.parse(cluster, bytes));
+                : read(
+                        PENDING_PEERS,
+                        bytes -> PendingPeersFile.parse(cluster, bytes),
+                        what -> StateProblems.pendingPeers(directory.path(PENDING_PEERS), what));
     }
 
     public void savePendingPeers(ClusterId cluster, List<PendingPeer> peers) throws IOException {
@@ -247,7 +290,7 @@ public final class NodeFiles {
 
     /// Loads the cluster secrets and evictions, which change while the node runs.
     public StateFiles.SecretsFile secrets() throws IOException {
-        return read(SECRETS, StateFiles::parseSecrets);
+        return read(SECRETS, StateFiles::parseSecrets, StateProblems.SHARED_IF_ANY);
     }
 
     public void saveSecrets(ClusterId cluster, List<Epoch> epochs, List<Eviction> evictions)
@@ -277,10 +320,15 @@ public final class NodeFiles {
         directory.write(NETWORKS, NetworkCodec.toFile(table));
     }
 
-    /// The owner of each disputed WireGuard key.
+    /// The owner of each disputed WireGuard key. If the file is damaged, handshakes decide again.
     public Map<PublicKey, NodeId> keyOwners() throws IOException {
         byte[] file = directory.read(KEY_OWNERS);
-        return file == null ? Map.of() : parsed(KEY_OWNERS, file, NodeFiles::parseKeyOwners);
+        try {
+            return file == null ? Map.of() : parseKeyOwners(file);
+        } catch (IllegalArgumentException _) {
+            LOG.log(Level.WARNING, "ignoring the damaged {0}", directory.path(KEY_OWNERS));
+            return Map.of();
+        }
     }
 
     public void saveKeyOwners(Map<PublicKey, NodeId> owners) throws IOException {
@@ -340,8 +388,12 @@ public final class NodeFiles {
         if (file == null) {
             return null;
         }
-        String[] words = new String(file, StandardCharsets.US_ASCII).strip().split(" ", -1);
-        return words.length == 2 && words[0].equals(setting) ? words[1] : null;
+        String line = new String(file, StandardCharsets.US_ASCII);
+        String[] words = line.strip().split(" ", -1);
+        // Without the newline the name may be cut short.
+        return line.endsWith("\n") && words.length == 2 && words[0].equals(setting)
+                ? words[1]
+                : null;
     }
 
     public void saveInterface(String setting, String name) throws IOException {
@@ -399,31 +451,23 @@ public final class NodeFiles {
         T parse(byte[] file);
     }
 
-    private <T> T read(String name, Parser<T> parser) throws IOException {
-        return parsed(name, required(name), parser);
+    private <T> T read(String name, Parser<T> parser, String remedy) throws IOException {
+        return read(
+                name, parser, what -> StateProblems.damaged(directory.path(name), what, remedy));
     }
 
-    private byte[] required(String name) throws IOException {
+    /// @param problem describes a missing or damaged file, given what is wrong with it
+    private <T> T read(String name, Parser<T> parser, Function<String, Finding> problem)
+            throws IOException {
         byte[] file = directory.read(name);
         if (file == null) {
-            throw new ProblemException(problem(name, "it is missing"), null);
+            throw new ProblemException(problem.apply("it is missing"), null);
         }
-        return file;
-    }
-
-    private <T> T parsed(String name, byte[] file, Parser<T> parser) throws IOException {
         try {
             return parser.parse(file);
         } catch (IllegalArgumentException e) {
-            throw new ProblemException(problem(name, e.getMessage()), e);
+            throw new ProblemException(problem.apply(String.valueOf(e.getMessage())), e);
         }
-    }
-
-    private Finding problem(String name, @Nullable String what) {
-        return ProblemCode.STATE_DAMAGED.of(
-                "cannot use " + directory.path(name) + ": " + what,
-                "restore it and the agent resumes automatically, or reset this node"
-                        + " with `warren leave --force`");
     }
 
     public static PrivateKey tunnelKey(byte[] file) {

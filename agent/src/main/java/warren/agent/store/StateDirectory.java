@@ -29,7 +29,7 @@ import warren.control.Finding;
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads
 /// write the same file: each file has one owner.
 ///
-/// It also keeps each file's content in memory, and restores files that somebody removed ([#mend]).
+/// It also keeps each file's content in memory, and restores removed or truncated files ([#mend]).
 /// They hold the node's identity, which would otherwise be lost at the next restart.
 public final class StateDirectory {
     private static final Logger LOG = System.getLogger(StateDirectory.class.getName());
@@ -53,6 +53,9 @@ public final class StateDirectory {
 
     /// The content of the files, as last read or written. Guarded by `lock`.
     private final Map<String, byte[]> kept = new HashMap<>();
+
+    /// The directories that hold a copy of a file, by its name. Guarded by `lock`.
+    private final Map<String, StateDirectory> mirrors = new HashMap<>();
 
     /// Whether the last write failed. Guarded by `lock`.
     private boolean failing;
@@ -98,6 +101,7 @@ public final class StateDirectory {
         try {
             replace(name, content);
             keep(name, content);
+            updateMirror(name, content);
             failing = false;
         } catch (IOException e) {
             failing = true;
@@ -110,6 +114,35 @@ public final class StateDirectory {
                     e);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Writes `content` to another directory, and from now on every new version of the file.
+    public void mirror(String name, byte[] content, StateDirectory to) {
+        lock.lock();
+        try {
+            mirrors.put(name, to);
+            updateMirror(name, content);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// A failure stops nothing, but must not leave an outdated copy.
+    private void updateMirror(String name, byte[] content) {
+        StateDirectory mirror = mirrors.get(name);
+        if (mirror == null) {
+            return;
+        }
+        try {
+            mirror.write(name, content);
+        } catch (IOException e) {
+            try {
+                mirror.delete(name);
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
+            LOG.log(Level.WARNING, "no backup copy reason={0}", e.getMessage());
         }
     }
 
@@ -170,16 +203,16 @@ public final class StateDirectory {
         }
     }
 
-    /// Restores files that were removed, and checks that files can be written.
+    /// Restores files that were removed or truncated, and checks that files can be written.
     ///
     /// @return what is wrong and what to do; null if all is well
     public @Nullable Finding mend() {
         lock.lock();
         try {
             for (Map.Entry<String, byte[]> file : kept.entrySet()) {
-                if (!Files.exists(path(file.getKey()))) {
+                if (isLost(path(file.getKey()), file.getValue())) {
                     replace(file.getKey(), file.getValue());
-                    LOG.log(Level.WARNING, "restored missing state file {0}", path(file.getKey()));
+                    LOG.log(Level.WARNING, "restored state file {0}", path(file.getKey()));
                 }
             }
             if (failing || !looksWritable()) {
@@ -201,6 +234,21 @@ public final class StateDirectory {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Whether the file is missing or holds only the beginning of `content`, so that rewriting it
+    /// loses nothing.
+    private static boolean isLost(Path file, byte[] content) throws IOException {
+        if (!Files.exists(file)) {
+            return true;
+        }
+        if (Files.size(file) >= content.length) {
+            return false;
+        }
+        byte[] rest = Files.readAllBytes(file);
+        boolean truncated = Arrays.mismatch(rest, content) == rest.length;
+        Arrays.fill(rest, (byte) 0);
+        return truncated;
     }
 
     /// Wipes the contents kept in memory, so that [#mend] restores nothing. Call it before files

@@ -43,6 +43,19 @@ public final class FakePlug implements Plug {
         namespaces.put(Path.of(path), new NamespaceId(4, inode));
     }
 
+    /// Ends all containers: their namespaces go, and their links with them.
+    public void reset() {
+        if (kernel != null) {
+            plugged.stream()
+                    .filter(name -> kernel.snapshot().link(name) != null)
+                    .forEach(kernel::removeLink);
+        }
+        namespaces.clear();
+        plugged.clear();
+        links.clear();
+        taken.clear();
+    }
+
     @Override
     public NamespaceId identify(Path netns) throws IOException {
         NamespaceId id = namespaces.get(netns);

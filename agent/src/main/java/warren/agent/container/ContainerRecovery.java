@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.container;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemException;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.SavedNode;
+import warren.agent.store.StateDirectory;
+import warren.agent.store.StateProblems;
+import warren.cluster.address.AddressPlan;
+import warren.linux.route.Link;
+
+/// Rebuilds a missing or damaged `addresses` or `containers.json` before [Containers] loads them.
+///
+/// The claims come from the node's own record. The containers come from a copy in the runtime
+/// directory, which lasts as long as they can: until the host reboots.
+public final class ContainerRecovery {
+    private static final Logger LOG = System.getLogger(ContainerRecovery.class.getName());
+    private static final int NAMES_SHOWN = 10;
+
+    private final StateDirectory directory;
+    private final StateDirectory backup;
+    private final SavedNode node;
+    private final RandomGenerator random;
+
+    public ContainerRecovery(
+            StateDirectory directory, Path runDirectory, SavedNode node, RandomGenerator random) {
+        this.directory = directory;
+        this.backup = backupIn(runDirectory);
+        this.node = node;
+        this.random = random;
+    }
+
+    private static StateDirectory backupIn(Path runDirectory) {
+        return StateDirectory.open(runDirectory.resolve("backup"));
+    }
+
+    public static void deleteBackup(Path runDirectory) throws IOException {
+        StateDirectory.open(runDirectory).deleteSubdirectory("backup");
+    }
+
+    /// Also keeps the copy current from now on.
+    ///
+    /// @throws ProblemException if containers are connected that neither file lists
+    public void run(Kernel kernel) throws IOException {
+        AddressPlan plan = savedPlan();
+        List<Container> containers = readable(directory);
+        if (containers == null) {
+            containers = recoverContainers(kernel.snapshot(), plan);
+        }
+        directory.mirror(NodeFiles.CONTAINERS, ContainerFile.encode(containers), backup);
+        if (plan == null && (hasClaims() || directory.read(NodeFiles.ADDRESSES) != null)) {
+            plan = new AddressPlan(node.cluster().network(), node.identity().id(), random);
+            plan.restoreClaims(node.own().content().claims());
+            directory.write(NodeFiles.ADDRESSES, plan.toBytes()); // Containers adds the addresses
+            logRebuilt(NodeFiles.ADDRESSES);
+        }
+    }
+
+    /// False for a node that has only just been created.
+    private boolean hasClaims() {
+        return !node.own().content().claims().isEmpty();
+    }
+
+    /// Null if the file is missing or damaged.
+    private @Nullable AddressPlan savedPlan() throws IOException {
+        byte[] file = directory.read(NodeFiles.ADDRESSES);
+        try {
+            return file == null
+                    ? null
+                    : AddressPlan.parse(
+                            file, node.cluster().network(), node.identity().id(), random);
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    /// Null if the file is missing or damaged.
+    private static @Nullable List<Container> readable(StateDirectory from) throws IOException {
+        byte[] file = from.read(NodeFiles.CONTAINERS);
+        try {
+            return file == null ? null : ContainerFile.parse(file);
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    private List<Container> recoverContainers(Snapshot snapshot, @Nullable AddressPlan plan)
+            throws IOException {
+        Set<String> links =
+                snapshot.links().stream()
+                        .filter(NodeNetwork::isContainerLink)
+                        .map(Link::name)
+                        .collect(Collectors.toSet());
+        boolean missing = directory.read(NodeFiles.CONTAINERS) == null;
+        List<Container> copy = readable(backup);
+        if (copy == null && !links.isEmpty() && hasClaims()) {
+            throw new ProblemException(
+                    StateProblems.containers(directory, missing, names(links, plan)), null);
+        }
+        // An older release does not update the copy, so it may list containers that are gone.
+        List<Container> connected =
+                copy == null
+                        ? List.of()
+                        : copy.stream().filter(it -> links.contains(it.hostInterface())).toList();
+        if (!missing || !connected.isEmpty()) {
+            directory.write(NodeFiles.CONTAINERS, ContainerFile.encode(connected));
+            logRebuilt(NodeFiles.CONTAINERS);
+        }
+        return connected;
+    }
+
+    /// The containers behind these links, by name where the plan has it.
+    private static String names(Set<String> links, @Nullable AddressPlan plan) {
+        Map<String, String> byLink = new HashMap<>();
+        if (plan != null) {
+            plan.allocations()
+                    .forEach(
+                            (name, address) ->
+                                    byLink.put(
+                                            Container.waiting(name, Path.of("/"), address)
+                                                    .hostInterface(),
+                                            name));
+        }
+        int more = links.size() - NAMES_SHOWN;
+        return links.stream()
+                        .map(link -> byLink.getOrDefault(link, link))
+                        .sorted()
+                        .limit(NAMES_SHOWN)
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    private void logRebuilt(String name) {
+        LOG.log(Level.WARNING, "rebuilt the missing or damaged {0}", directory.path(name));
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.store;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+
+/// What `status` says about a state file that the agent cannot rebuild. `leave --force` destroys
+/// the node's identity, so a remedy offers it only where nothing else can work.
+public final class StateProblems {
+    private static final String RESTORE = "restore it and the agent resumes automatically";
+    private static final String COPY =
+            "restore it, or copy it from another node of this cluster, and the agent resumes"
+                    + " automatically";
+    private static final String RESET = "reset this node with `warren leave --force`";
+
+    static final String UNIQUE = RESTORE + "; without a backup, " + RESET;
+    static final String SHARED = COPY;
+    static final String SHARED_IF_ANY = COPY + "; if there is no other copy, " + RESET;
+
+    private StateProblems() {}
+
+    static Finding damaged(Path file, @Nullable String what, String remedy) {
+        return ProblemCode.STATE_DAMAGED.of("cannot use " + file + ": " + what, remedy);
+    }
+
+    /// The record has the name. It does not tell configured endpoints from detected ones.
+    static Finding settings(Path file, @Nullable String what, NodeRecord own) {
+        byte[] defaults = new NodeSettings(own.name(), List.of(), List.of(), List.of()).json();
+        return damaged(
+                        file,
+                        what,
+                        RESTORE
+                                + ", or write default settings and then repeat any `warren endpoint"
+                                + " --set` and `warren trust`")
+                .withCommand(write(new String(defaults, StandardCharsets.UTF_8), file));
+    }
+
+    static Finding pendingPeers(Path file, @Nullable String what) {
+        return damaged(
+                        file,
+                        what,
+                        RESTORE
+                                + ", or delete it, after which this node no longer waits for"
+                                + " members that are not upgraded yet")
+                .withCommand("rm " + quote(file.toString()));
+    }
+
+    /// Other files of a node exist, but `records` does not.
+    public static Finding recordsMissing(StateDirectory directory) {
+        return ProblemCode.STATE_MISSING.of(
+                "the records of a node are missing: " + directory.path(NodeFiles.RECORDS),
+                SHARED_IF_ANY);
+    }
+
+    /// @param names the containers that still have a link
+    public static Finding containers(StateDirectory directory, boolean missing, String names) {
+        Path file = directory.path(NodeFiles.CONTAINERS);
+        return damaged(
+                        file,
+                        (missing ? "it is missing" : "it is damaged")
+                                + ", and these containers are still connected: "
+                                + names,
+                        RESTORE
+                                + ", or disconnect them with an empty list and then restart or"
+                                + " reattach them")
+                .withCommand(write("[]", file));
+    }
+
+    private static String write(String content, Path file) {
+        return "(umask 077; echo " + quote(content) + " > " + quote(file.toString()) + ")";
+    }
+
+    private static String quote(String text) {
+        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}
