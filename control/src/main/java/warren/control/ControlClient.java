@@ -26,6 +26,9 @@ public final class ControlClient {
     /// A join tries every endpoint of the token in turn, at most 10 s each.
     private static final Duration SLOW = Duration.ofMinutes(2);
 
+    /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
+    private static final Duration LEAVE = Duration.ofMinutes(10);
+
     private final AgentClient http;
 
     public ControlClient(Path socket) {
@@ -112,7 +115,7 @@ public final class ControlClient {
 
     /// Returns the membership that this machine had.
     public Membership leave(LeaveRequest request) throws IOException {
-        return Message.read(Membership.class, http.post("/v1/leave", request.json(), PATIENT));
+        return Message.read(Membership.class, http.post("/v1/leave", request.json(), LEAVE));
     }
 
     public Status status() throws IOException {

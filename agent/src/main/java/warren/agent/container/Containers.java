@@ -448,24 +448,46 @@ public final class Containers {
     /// Takes a container's interface back, and its address unless an engine holds that; false
     /// where it has no interface.
     public boolean detach(String name) throws IOException {
-        Container container = attached.get(name);
-        if (container != null) {
-            plug.unplug(container);
-            attached.remove(name);
-            file.save(attached.values());
-            if (container.namespace() == null) {
-                leases.remember(container);
+        boolean wasAttached = attached.containsKey(name);
+        detachAll(List.of(name));
+        return wasAttached;
+    }
+
+    /// Like [#detach] for each name, but writes each file once. If a link cannot be deleted, the
+    /// containers before it are still detached.
+    public void detachAll(List<String> names) throws IOException {
+        List<Container> detached = new ArrayList<>();
+        try {
+            for (String name : names) {
+                Container container = attached.get(name);
+                if (container != null) {
+                    plug.unplug(container);
+                    attached.remove(name);
+                    detached.add(container);
+                    LOG.log(
+                            Level.INFO,
+                            "container detached name={0} address={1}",
+                            name,
+                            container.address());
+                }
             }
-            LOG.log(
-                    Level.INFO,
-                    "container detached name={0} address={1}",
-                    name,
-                    container.address());
+        } finally {
+            if (!detached.isEmpty()) {
+                file.save(attached.values());
+                leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
+            }
+            releaseDetached(names);
         }
-        if (Container.isName(name) && plan.release(name)) {
+    }
+
+    private void releaseDetached(List<String> names) throws IOException {
+        boolean any = false;
+        for (String name : names) {
+            any |= Container.isName(name) && !attached.containsKey(name) && plan.release(name);
+        }
+        if (any) {
             savePlan();
         }
-        return container != null;
     }
 
     /// Detaches containers whose namespace is gone, and gives containers that lost their interface
@@ -473,11 +495,17 @@ public final class Containers {
     ///
     /// @param present the names of the host's links
     public void sweep(Collection<String> present, int mtu) throws IOException {
-        for (Container container : List.copyOf(attached.values())) {
+        List<String> gone = new ArrayList<>();
+        for (Container container : attached.values()) {
             if (!plug.isAlive(container)) {
                 LOG.log(Level.INFO, "container is gone name={0}", container.name());
-                detach(container.name());
-            } else if (!present.contains(container.hostInterface())) {
+                gone.add(container.name());
+            }
+        }
+        detachAll(gone);
+        Set<String> links = Set.copyOf(present);
+        for (Container container : attached.values()) {
+            if (!links.contains(container.hostInterface())) {
                 replug(container, mtu);
             }
         }

@@ -55,8 +55,15 @@ final class Leases {
         return leases.stream().map(Lease::address).collect(Collectors.toSet());
     }
 
-    /// Records the address of a container that has just been detached.
-    void remember(Container container) {
+    /// Records the addresses of containers that have just been detached.
+    void remember(List<Container> containers) {
+        if (!containers.isEmpty()) {
+            containers.forEach(this::add);
+            save();
+        }
+    }
+
+    private void add(Container container) {
         IpAddress address = container.address();
         String owner = container.isUnnamed() ? "" : container.title();
         leases.removeIf(
@@ -69,6 +76,9 @@ final class Leases {
         if (leases.size() > LIMIT) {
             leases.removeFirst();
         }
+    }
+
+    private void save() {
         Map<String, String> json = new LinkedHashMap<>();
         leases.forEach(lease -> json.put(lease.address().toString(), lease.owner()));
         try {

@@ -213,9 +213,7 @@ final class JoinedNode implements AutoCloseable {
         }
         parts.docker.leave(force);
         parts.cni.leave();
-        for (Container container : attached) {
-            parts.attachments.detach(container.name());
-        }
+        parts.attachments.detachAll(attached.stream().map(Container::name).toList());
         ending(parts.secretRotator::stop).close();
         boolean reached = !hasPeers() || awaitContact();
         parts.gossip.leave();

@@ -44,6 +44,10 @@ public final class Attachments {
     /// A claim is waited for one gossip round, seconds; this bounds all waiting for an address.
     private static final Duration ADDRESS_PATIENCE = Duration.ofSeconds(15);
 
+    /// Deleting a link takes tens of milliseconds, and a batch must end well within the time that
+    /// callers wait for the loop.
+    private static final int DETACH_BATCH = 64;
+
     private final Host host;
     private final GossipLoop gossip;
     private final Containers containers;
@@ -326,6 +330,18 @@ public final class Attachments {
                     boolean _ = containers.detach(name);
                     reconciler.containersChanged();
                 });
+    }
+
+    /// Like [#detach] for each name, with one pass per batch.
+    public void detachAll(List<String> names) throws IOException {
+        for (int from = 0; from < names.size(); from += DETACH_BATCH) {
+            List<String> batch = names.subList(from, Math.min(from + DETACH_BATCH, names.size()));
+            reconciler.change(
+                    () -> {
+                        containers.detachAll(batch);
+                        reconciler.passNow();
+                    });
+        }
     }
 
     /// Takes the link back, and the address unless an engine holds that.

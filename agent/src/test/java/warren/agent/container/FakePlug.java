@@ -28,6 +28,8 @@ public final class FakePlug implements Plug {
     private final Map<String, ContainerLink> links = new HashMap<>();
     final Set<Path> taken = new HashSet<>();
     public boolean broken;
+    public int aliveChecks;
+    public Runnable onUnplug = () -> {};
     private final @Nullable FakeKernel kernel;
 
     FakePlug() {
@@ -83,6 +85,7 @@ public final class FakePlug implements Plug {
 
     @Override
     public void unplug(Container container) {
+        onUnplug.run();
         if (plugged.remove(container.hostInterface())) {
             taken.remove(container.netns());
             links.remove(container.hostInterface());
@@ -94,6 +97,7 @@ public final class FakePlug implements Plug {
 
     @Override
     public boolean isAlive(Container container) {
+        aliveChecks++;
         return container.namespace() == null
                 ? kernel != null && kernel.snapshot().link(container.hostInterface()) != null
                 : container.namespace().equals(namespaces.get(container.netns()));

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.container.FakePlug;
+import warren.agent.node.Agents.Agent;
+import warren.control.AttachRequest;
+import warren.control.LeaveRequest;
+
+/// Operations on all containers take a few passes and writes, not one for each container.
+class ManyContainersTest {
+    private static final int COUNT = 70;
+
+    @AutoClose private Agents agents;
+    private Agent node;
+    private FakePlug plug;
+
+    /// The versions of `containers.json` that were on disk while links were deleted.
+    private final Set<String> versions = new HashSet<>();
+
+    @BeforeEach
+    void attach(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, 1);
+        node = agents.init("a");
+        plug = node.host().containers();
+        for (int i = 0; i < COUNT; i++) {
+            plug.add("/run/netns/c" + i, i);
+            node.daemon().node().attach(new AttachRequest("c" + i, "/run/netns/c" + i, null, null));
+        }
+        plug.aliveChecks = 0;
+        plug.onUnplug =
+                () -> {
+                    try {
+                        versions.add(Files.readString(node.file("containers.json")));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                };
+    }
+
+    @Test
+    void leavingDetachesInBatches() throws IOException {
+        node.daemon().leave(new LeaveRequest(true));
+
+        assertFalse(node.rawText().contains("link wr"), node.rawText());
+        assertEquals(2, versions.size());
+        // Each pass checks every container.
+        assertTrue(plug.aliveChecks <= 2 * COUNT, plug.aliveChecks + " checks");
+    }
+
+    @Test
+    void theContainersOfTheLastBootAreDetachedTogether() throws IOException {
+        node.powerOff();
+        plug.reset();
+        node.restart();
+        agents.pass(Duration.ofSeconds(1));
+
+        assertEquals(List.of(), node.daemon().status().containers());
+        assertEquals("[]", Files.readString(node.file("containers.json")));
+        assertEquals(1, versions.size());
+    }
+}
