@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
@@ -27,12 +28,23 @@ public final class BuildStamp {
     private final Path file;
     private final ProcessStarter starter;
     private final Instance instance;
+    private final LongSupplier nanoTime;
     private boolean current;
     private long failedNanos;
     private volatile @Nullable Finding problem;
 
     /// @param starter if it knows no build, no process is outdated
     public BuildStamp(String role, Path file, ProcessStarter starter, Instance instance) {
+        this(role, file, starter, instance, System::nanoTime);
+    }
+
+    BuildStamp(
+            String role,
+            Path file,
+            ProcessStarter starter,
+            Instance instance,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.role = role;
         this.file = file;
         this.starter = starter;
@@ -42,12 +54,15 @@ public final class BuildStamp {
 
     /// Whether the running process is outdated and no attempt to replace it has failed recently.
     public boolean isReplacementDue() throws IOException {
-        if (current || (problem != null && System.nanoTime() - failedNanos < RETRY.toNanos())) {
+        if (current || (problem != null && nanoTime.getAsLong() - failedNanos < RETRY.toNanos())) {
             return false;
         }
         current =
                 (Files.exists(file) && Files.readString(file).equals(text()))
                         || starter.isUnitServing(role);
+        if (current) {
+            problem = null;
+        }
         return !current;
     }
 
@@ -63,7 +78,7 @@ public final class BuildStamp {
     }
 
     public void replacementFailed(IOException cause) {
-        failedNanos = System.nanoTime();
+        failedNanos = nanoTime.getAsLong();
         problem =
                 ProblemCode.OUTDATED_PROCESS.of(
                         "the "
