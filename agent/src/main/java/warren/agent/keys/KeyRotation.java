@@ -47,6 +47,11 @@ public final class KeyRotation {
     /// that check on it.
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// After this long, only a scheduled rotation still waits for peers. It needs no extra passes:
+    /// a confirmation starts one, and the periodic passes notice a peer that went offline.
+    private static final long LONG_WAIT_NANOS =
+            RotationReason.REQUESTED.timeout.toNanos() + 2 * CHECK_NANOS;
+
     private record NextKey(PrivateKey secret, PublicKey key, long announcedNanos) {}
 
     private final Host host;
@@ -59,6 +64,7 @@ public final class KeyRotation {
     private @Nullable NextKey next;
     private Instant unblockedSince;
     private long checkedNanos;
+    private @Nullable RotationReason checkedReason;
     private volatile boolean clockWentBack;
 
     private record Progress(
@@ -149,8 +155,13 @@ public final class KeyRotation {
     /// Whether a rotation wants a pass now. Asking counts as one, in case the pass fails before
     /// [#advance].
     public boolean needsPass(long nowNanos) {
-        boolean wanted = next != null || (!progress.rotating && reason() != null);
-        if (!wanted || nowNanos - checkedNanos < CHECK_NANOS) {
+        RotationReason reason = reason();
+        boolean wanted = next != null || (!progress.rotating && reason != null);
+        boolean longWait =
+                next != null
+                        && nowNanos - next.announcedNanos > LONG_WAIT_NANOS
+                        && reason == checkedReason;
+        if (!wanted || nowNanos - checkedNanos < (longWait ? LONG_WAIT_NANOS : CHECK_NANOS)) {
             return false;
         }
         checkedNanos = nowNanos;
@@ -176,6 +187,7 @@ public final class KeyRotation {
         String waiting = null;
         try {
             RotationReason reason = reason();
+            checkedReason = reason;
             if (blocker != null && reason != RotationReason.CLOCK) {
                 waiting =
                         reason != null || (period != null && !age.due(period).isAfter(now))

@@ -30,6 +30,7 @@ public final class FakeKernel implements Kernel {
     private final List<VxlanPeer> peers = new ArrayList<>();
     private final Map<String, Integer> settings = new HashMap<>();
     private int changes;
+    private int snapshots;
     private int lastIndex;
     private Runnable listener = () -> {};
 
@@ -119,8 +120,14 @@ public final class FakeKernel implements Kernel {
         return changes;
     }
 
+    /// How often the state was read. Each reconcile pass reads it.
+    public int snapshots() {
+        return snapshots;
+    }
+
     @Override
     public Snapshot snapshot() {
+        snapshots++;
         return new Snapshot(
                 links, addresses, routes, rules.stream().map(RuleEntry::rule).toList(), peers);
     }

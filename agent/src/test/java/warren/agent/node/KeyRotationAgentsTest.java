@@ -135,6 +135,38 @@ class KeyRotationAgentsTest {
         assertNull(a.saved().own().wireguardKeys().next());
     }
 
+    @Test
+    void aLongWaitForAPeerCausesNoExtraPassesAndEndsWithItsConfirmation() throws IOException {
+        String before = blockScheduledRotation();
+        int reads = a.host().kernel().snapshots();
+        receiveFromC(300);
+        reads = a.host().kernel().snapshots() - reads;
+        assertTrue(reads < 50, reads + " reads of the kernel's state in five minutes");
+        assertEquals(before, a.key().publicKey());
+
+        c.restart();
+        receiveFromC(3);
+        assertNotEquals(before, a.key().publicKey());
+    }
+
+    @Test
+    void aRequestEndsALongWaitAtOnce() throws IOException {
+        String before = blockScheduledRotation();
+        a.daemon().node().rotateKey();
+        receiveFromC(3);
+        assertNotEquals(before, a.key().publicKey());
+    }
+
+    /// Makes `a` wait two minutes for the stopped agent of `c`, and returns its key.
+    private String blockScheduledRotation() throws IOException {
+        String key = a.key().publicKey();
+        c.kill();
+        a.host().setClock(30 * DAY);
+        receiveFromC(120);
+        assertTrue(a.key().waiting().contains("from c;"), a.key().toString());
+        return key;
+    }
+
     private void receiveFromC(int seconds) {
         for (int i = 0; i < seconds; i++) {
             a.host().tunnel().count(c.host().tunnel().publicKey(), 100, 0);
