@@ -6,23 +6,36 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.WebServer;
+import io.helidon.webserver.http.FilterChain;
 import io.helidon.webserver.http.HttpRouting;
+import io.helidon.webserver.http.RoutingRequest;
+import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import warren.control.Problem;
 import warren.control.RefusedException;
 
 /// An HTTP server on a Unix socket that only root may use. Each request runs on a virtual thread of
-/// its own.
+/// its own. The server recreates its socket if something deletes it.
 public final class JsonServer implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(JsonServer.class.getName());
+
+    private static final int CHECK_SECONDS = 3;
+
     /// Docker describes each port that a container publishes, in some 200 bytes.
     private static final int BODY_LIMIT = 16 << 20;
 
@@ -31,10 +44,19 @@ public final class JsonServer implements AutoCloseable {
     private static final Http1Config ANY_HOST =
             Http1Config.builder().validateRequestHostHeader(false).build();
 
-    private final WebServer server;
+    private final Path socket;
+    private final Consumer<HttpRouting.Builder> routing;
+    private final AtomicInteger running = new AtomicInteger();
+    private final CountDownLatch closed = new CountDownLatch(1);
 
-    private JsonServer(WebServer server) {
-        this.server = server;
+    // Guarded by this.
+    private WebServer server;
+    private boolean failing;
+
+    private JsonServer(Path socket, Consumer<HttpRouting.Builder> routing) throws IOException {
+        this.socket = socket;
+        this.routing = routing;
+        this.server = listen();
     }
 
     /// Starts to answer. A socket that is there is stale and is replaced: only one agent runs. Its
@@ -43,21 +65,75 @@ public final class JsonServer implements AutoCloseable {
     public static JsonServer start(Path socket, Consumer<HttpRouting.Builder> routing)
             throws IOException {
         Files.deleteIfExists(socket);
-        WebServer server =
+        JsonServer server = new JsonServer(socket, routing);
+        Thread.ofVirtual().name("socket-check").start(server::watchSocket);
+        return server;
+    }
+
+    private WebServer listen() throws IOException {
+        WebServer started =
                 WebServer.builder()
                         .bindAddress(UnixDomainSocketAddress.of(socket))
                         .shutdownHook(false)
                         .maxPayloadSize(BODY_LIMIT)
                         .addProtocol(ANY_HOST)
-                        .routing(routing)
+                        .routing(builder -> routing.accept(builder.addFilter(this::count)))
                         .build();
-        server.start();
-        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
-        return new JsonServer(server);
+        started.start();
+        try {
+            Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
+        } catch (IOException e) {
+            started.stop();
+            throw e;
+        }
+        return started;
+    }
+
+    private void count(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+        running.incrementAndGet();
+        try {
+            chain.proceed();
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    private void watchSocket() {
+        try {
+            while (!closed.await(CHECK_SECONDS, TimeUnit.SECONDS)) {
+                restoreSocket();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Listens again if the socket was deleted. Stopping the old listener would abort its requests,
+    /// so this does nothing while one is running.
+    synchronized void restoreSocket() {
+        if (closed.getCount() == 0 || running.get() > 0 || !Files.notExists(socket)) {
+            return;
+        }
+        try {
+            server.stop(); // first, because it deletes the socket's path
+            Files.createDirectories(
+                    Objects.requireNonNull(socket.toAbsolutePath().getParent()),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+            server = listen();
+            failing = false;
+            LOG.log(Level.WARNING, "recreated the deleted socket {0}", socket);
+        } catch (IOException | RuntimeException e) { // Helidon's errors are unchecked
+            if (!failing) {
+                LOG.log(Level.WARNING, "cannot recreate {0} reason={1}", socket, e.toString());
+            }
+            failing = true;
+        }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed.countDown();
         server.stop();
     }
 
