@@ -32,21 +32,19 @@ import warren.net.DeviceConfig;
 /// The contract against the real device, in a network namespace of the test.
 @Tag("root")
 class UserspaceTunnelTest extends TunnelContract {
-    private static final Path NAMESPACE = Path.of("/run/netns/wagtun");
-
     @TempDir static Path directory;
 
     private final UserspaceTunnel tunnel =
             new UserspaceTunnel(
                     "wagt0",
-                    List.of("ip", "netns", "exec", "wagtun", script().toString()),
-                    Path.of("/run/wireguard"),
+                    isolated(script().toString()),
+                    sockets(),
                     directory.resolve("tunnel.log"));
 
     @BeforeAll
     static void makeNamespace() throws IOException {
-        Files.createDirectories(NAMESPACE.getParent());
-        try (NetworkNamespace namespace = NetworkNamespace.create(NAMESPACE);
+        Files.createDirectory(sockets());
+        try (NetworkNamespace namespace = NetworkNamespace.create(namespaceFile());
                 Rtnetlink rtnetlink = Rtnetlink.open(namespace)) {
             // A replacement warms up over loopback.
             rtnetlink.linkSet(rtnetlink.link("lo").index(), LinkSettings.NONE.withUp(true));
@@ -68,15 +66,14 @@ class UserspaceTunnelTest extends TunnelContract {
     /// taken for somebody else's.
     @Test
     void aSlowStartIsWaitedForAndItsInterfaceIsOurs() throws IOException {
-        List<String> slowly =
-                List.of("ip", "netns", "exec", "wagtun", "sh", "-c", "sleep 2; exec \"$0\" \"$@\"");
+        List<String> slowly = isolated("sh", "-c", "sleep 2; exec \"$0\" \"$@\"");
         List<String> launcher = new ArrayList<>(slowly);
         launcher.add(script().toString());
         UserspaceTunnel slow =
                 new UserspaceTunnel(
                         "wagt1",
                         new ProcessStarter(launcher, Map.of()),
-                        Path.of("/run/wireguard"),
+                        sockets(),
                         directory.resolve("slow.log"),
                         Duration.ofMillis(500));
         try {
@@ -90,7 +87,7 @@ class UserspaceTunnelTest extends TunnelContract {
                     assertEquals(e.getMessage(), again.getMessage());
                 }
             }
-            try (NetworkNamespace namespace = NetworkNamespace.open(NAMESPACE);
+            try (NetworkNamespace namespace = NetworkNamespace.open(namespaceFile());
                     Rtnetlink rtnetlink = Rtnetlink.open(namespace)) {
                 Link link = rtnetlink.link("wagt1");
                 assertTrue(link != null && Snapshot.isOurs(link), "the mark");
@@ -115,10 +112,8 @@ class UserspaceTunnelTest extends TunnelContract {
     private static UserspaceTunnel ofBuild(String build, String program) {
         return new UserspaceTunnel(
                 "wagt3",
-                new ProcessStarter(
-                        List.of("ip", "netns", "exec", "wagtun", program),
-                        Map.of("WARREN_BUILD", build)),
-                Path.of("/run/wireguard"),
+                new ProcessStarter(isolated(program), Map.of("WARREN_BUILD", build)),
+                sockets(),
                 directory.resolve("builds.log"),
                 Duration.ofMinutes(2));
     }
@@ -155,7 +150,37 @@ class UserspaceTunnelTest extends TunnelContract {
 
     @AfterAll
     static void removeNamespace() throws IOException {
-        NetworkNamespace.remove(NAMESPACE);
+        NetworkNamespace.remove(namespaceFile());
+    }
+
+    /// The command that runs a program in the test's network namespace, with a private `/run`.
+    private static List<String> isolated(String... program) {
+        String setup =
+                """
+                mount -t tmpfs test /run && mkdir /run/wireguard &&
+                mount --bind "$0" /run/wireguard && exec "$@"
+                """;
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--net=" + namespaceFile(),
+                                "unshare",
+                                "--mount",
+                                "sh",
+                                "-c",
+                                setup,
+                                sockets().toString()));
+        command.addAll(List.of(program));
+        return command;
+    }
+
+    private static Path namespaceFile() {
+        return directory.resolve("netns");
+    }
+
+    private static Path sockets() {
+        return directory.resolve("sockets");
     }
 
     private static Path script() {
