@@ -30,6 +30,18 @@ import warren.lab.Command;
 final class DemoTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+    /// The directories that the demo must create on this machine, and so must remove.
+    private final List<Path> mountPoints =
+            Stream.of(
+                            "/var/lib/warren",
+                            "/etc/warren",
+                            "/run/warren",
+                            "/run/wireguard",
+                            "/etc/docker")
+                    .map(Path::of)
+                    .filter(Files::notExists)
+                    .toList();
+
     private Process demo;
 
     private void start(String... options) throws IOException {
@@ -106,7 +118,7 @@ final class DemoTest {
     }
 
     @Test
-    void leavesNoProcessWhenKilled() throws Exception {
+    void leavesNoProcessWhenKilledAndTheNextDemoRemovesTheRest() throws Exception {
         start("--nodes=2");
         try {
             Await.until(
@@ -121,6 +133,7 @@ final class DemoTest {
             demo.toHandle().destroy();
             assertTrue(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         }
+        assertNothingIsLeft();
     }
 
     private void assertNothingIsLeft() throws IOException {
@@ -128,6 +141,7 @@ final class DemoTest {
         assertEquals(List.of(), children(Path.of("/run/netns"), prefix));
         assertEquals(List.of(), children(Path.of(System.getProperty("java.io.tmpdir")), prefix));
         assertEquals(List.of(), processes());
+        assertEquals(List.of(), mountPoints.stream().filter(Files::exists).toList());
         String groups = "find /sys/fs/cgroup -name " + prefix + "*";
         assertEquals("", Command.run(groups.split(" ")).orFail().out());
     }

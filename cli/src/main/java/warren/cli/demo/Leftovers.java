@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Removes what a killed demo left behind: the names of its namespaces, and its directory. Its
-/// processes ended with it. The next demo runs this; the names contain the process id of the demo
-/// that made them.
+/// Removes what a killed demo left behind: the names of its namespaces, its directory and its mount
+/// points. Its processes ended with it. The next demo runs this; the names contain the process id
+/// of the demo that made them.
 final class Leftovers {
     private static final Pattern NAME = Pattern.compile("warren-demo-([0-9]{1,9})-.*");
     private static final Path NAMESPACES = Path.of("/run/netns");
@@ -36,6 +36,7 @@ final class Leftovers {
         for (Path directory : orphans(DIRECTORIES)) {
             removeDirectory(directory);
         }
+        PrivatePlaces.removeAbandoned();
         for (Path hierarchy : controlGroups()) {
             for (Path group : orphans(hierarchy)) {
                 DemoDocker.removeGroups(group.getFileName().toString());

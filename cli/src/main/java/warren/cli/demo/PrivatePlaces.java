@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The directories that make a node. Each node mounts its own file system over them in its
-/// mount namespace. Mount points must exist, so missing directories are created. They are removed
-/// at the end, unless another node on this machine uses them by then.
+/// mount namespace.
+///
+/// Mount points must exist, so missing ones are created. Each demo that uses such a directory keeps
+/// an empty marker file in it, named after its process. The last demo removes the directory, even
+/// if the one that created it was killed.
 final class PrivatePlaces {
     static final List<Path> ALL =
             List.of(
@@ -27,32 +30,57 @@ final class PrivatePlaces {
                     Path.of("/var/lib/warren"),
                     Path.of("/etc/warren"));
 
+    private static final String MARKER = Leftovers.prefix() + "mount-point";
+
     private PrivatePlaces() {}
 
     static void prepare(List<Path> places, Cleanup cleanup) throws IOException {
-        List<Path> made = new ArrayList<>();
-        cleanup.later(() -> removeUnused(made));
         for (Path place : places) {
-            if (!Files.exists(place)) {
-                Files.createDirectories(place);
-                made.add(place);
+            cleanup.later(() -> release(place));
+            if (!Files.exists(place) || entries(place).stream().anyMatch(PrivatePlaces::isMarker)) {
+                Files.write(Files.createDirectories(place).resolve(MARKER), new byte[0]);
             }
         }
     }
 
-    /// Removes the directories that are not in use. Removing a mount point would also unmount it in
-    /// other mount namespaces.
-    private static void removeUnused(List<Path> made) throws IOException {
-        for (Path place : made) {
-            if (!isMountedAnywhere(place) && isEmpty(place)) {
-                Files.deleteIfExists(place);
-            }
+    /// Removes the mount points of killed demos.
+    static void removeAbandoned() throws IOException {
+        for (Path place : Stream.concat(ALL.stream(), WITH_DOCKER.stream()).distinct().toList()) {
+            release(place);
         }
     }
 
-    private static boolean isEmpty(Path directory) throws IOException {
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
-            return !children.iterator().hasNext();
+    /// Deletes the markers of this demo and of dead ones, and the directory if it held only those.
+    private static void release(Path place) throws IOException {
+        List<Path> entries = entries(place);
+        List<Path> released = entries.stream().filter(PrivatePlaces::isReleased).toList();
+        boolean unused = !released.isEmpty() && released.equals(entries);
+        if (unused && isMountedAnywhere(place)) {
+            return; // removing it would unmount it there; a later demo finds the markers
+        }
+        for (Path marker : released) {
+            Files.deleteIfExists(marker);
+        }
+        if (unused) {
+            Files.deleteIfExists(place);
+        }
+    }
+
+    private static boolean isMarker(Path file) {
+        return file.getFileName().toString().matches("warren-demo-[0-9]+-mount-point");
+    }
+
+    private static boolean isReleased(Path file) {
+        String name = file.getFileName().toString();
+        return isMarker(file) && (name.equals(MARKER) || Leftovers.isOrphan(name));
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.toList();
         }
     }
 
