@@ -206,6 +206,12 @@ public record AgentConfig(
         if (!items.stream().allMatch(AgentConfig::isPort)) {
             throw new IllegalArgumentException("expected ports, such as 9100, 5432");
         }
+        // The space in `9 100` may be a thousands separator, and a wrong guess would open ports.
+        String joined = String.join("", items);
+        if (value.matches("[0-9]{1,2} [0-9]{3}") && isPort(joined)) {
+            throw new IllegalArgumentException(
+                    "expected ports; write either " + joined + " or " + String.join(", ", items));
+        }
         List<Integer> ports = items.stream().map(Integer::valueOf).toList();
         return with(interfaceName, tunnelPort, joinPort, trusted, tunnel, relayMbit, ports);
     }

@@ -26,7 +26,7 @@ final class ConfigFileTest {
         {"relay", "off", "false", "No", "disabled"},
         {"allow-overlap", "on", "TRUE", "yes"},
         {"dns-ipv6", "on", "TRUE", "yes"},
-        {"serve", "80,443", "[80, 443]", "80; 443,"},
+        {"serve", "80,443", "[80, 443]", "80; 443,", "80 443", "[80  443]", "80\t443"},
         {"key-rotation", "12h", "12 H"},
         {"secret-rotation", "off", "no"}
     };
@@ -108,6 +108,22 @@ final class ConfigFileTest {
                 }
             }
         }
+    }
+
+    @Test
+    void spacesSeparateTheItemsOfAList() throws IOException {
+        AgentConfig config =
+                ConfigFile.parse(
+                        "f",
+                        List.of(
+                                "serve = 22 80, \"443\" \"9100\"",
+                                "trust = 10.0.0.0/24 10.0.1.0/24"));
+        assertEquals(List.of(22, 80, 443, 9100), config.served());
+        assertEquals("[10.0.0.0/24, 10.0.1.0/24]", config.trusted().toString());
+        assertRefused("serve = 22 443", "(expected ports; write either 22443 or 22, 443)");
+        assertRefused("serve = 80 - 90", "(expected ports");
+        assertRefused("serve = 80,,443", "(expected ports");
+        assertRefused("trust = 10.0.0.0 255.255.255.0", "is one address, not a subnet");
     }
 
     @Test

@@ -107,12 +107,15 @@ public final class UserText {
         };
     }
 
-    /// Splits at commas and semicolons. Brackets and a trailing separator are optional.
+    /// Splits at commas, semicolons and spaces. Brackets and a trailing separator are optional.
     public static List<String> list(String text) {
         String items = value(text);
         if (items.startsWith("[") && items.endsWith("]")) {
             items = items.substring(1, items.length() - 1).strip();
         }
-        return Arrays.stream(items.split("[,;]")).map(UserText::value).toList();
+        return Arrays.stream(items.split("[,;]"))
+                .flatMap(item -> Arrays.stream(value(item).split(" +")))
+                .map(UserText::value)
+                .toList();
     }
 }
