@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.control.ControlClient;
+import warren.control.text.UserText;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.
 ///
@@ -74,8 +75,10 @@ record Console(
         err.println("problem: " + problem);
     }
 
-    /// Prints the one line that goes with [Exit#FAILED].
+    /// Prints the one line that goes with [Exit#FAILED]. It may repeat an argument, so it is
+    /// shortened and its control characters are replaced.
     void complain(String why) {
-        err.println("warren: " + why.lines().findFirst().orElse("failed"));
+        String line = UserText.shorten(why.lines().findFirst().orElse("failed"));
+        err.println("warren: " + line.replaceAll("\\p{Cc}", "?"));
     }
 }

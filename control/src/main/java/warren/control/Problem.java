@@ -2,6 +2,7 @@
 package warren.control;
 
 import org.jspecify.annotations.Nullable;
+import warren.control.text.UserText;
 
 /// Why the agent refused: one line that tells the user what to do.
 ///
@@ -14,8 +15,8 @@ public record Problem(String error, @Nullable String hint, boolean retryable) im
     }
 
     public Problem {
-        error = Printable.of(error);
-        hint = hint == null ? null : Printable.of(hint);
+        error = Printable.of(UserText.shorten(error));
+        hint = hint == null ? null : Printable.of(UserText.shorten(hint));
     }
 
     /// The one line that a command prints: the error, and the hint after a semicolon.

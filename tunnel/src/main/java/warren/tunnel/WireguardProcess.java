@@ -83,11 +83,15 @@ public final class WireguardProcess {
             return usage();
         }
         if (!NAME.matcher(name).matches()) {
-            err.println("not an interface name: " + name);
+            err.println("not an interface name: " + excerpt(name));
             return USAGE;
         }
         boolean foreground = flag || "1".equals(environment.get("WG_PROCESS_FOREGROUND"));
         return foreground ? foreground(name) : detach(name, args.size());
+    }
+
+    private static String excerpt(String argument) {
+        return argument.replaceFirst("(?s)^(.{64}).+", "$1...").replaceAll("\\p{Cc}", "?");
     }
 
     private int foreground(String name) {

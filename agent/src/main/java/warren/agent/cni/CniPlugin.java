@@ -10,6 +10,7 @@ import warren.agent.api.CniAnswer;
 import warren.agent.cni.CniCall.Command;
 import warren.agent.cni.CniException.Code;
 import warren.control.RefusedException;
+import warren.control.text.UserText;
 
 /// Answers the calls of container runtimes, also while this machine is no node. Thread-safe.
 public final class CniPlugin {
@@ -84,16 +85,17 @@ public final class CniPlugin {
     }
 
     private static CniAnswer error(String version, CniException e) {
-        LOG.log(Level.WARNING, "CNI call refused code={0} reason={1}", e.code(), e.message());
+        String message = UserText.shorten(e.message());
+        LOG.log(Level.WARNING, "CNI call refused code={0} reason={1}", e.code(), message);
         ObjectNode error =
                 JsonMapper.shared()
                         .createObjectNode()
                         .put("cniVersion", version)
                         .put("code", e.code().number)
-                        .put("msg", e.message());
+                        .put("msg", message);
         String details = e.details();
         if (details != null) {
-            error.put("details", details);
+            error.put("details", UserText.shorten(details));
         }
         return new CniAnswer(false, error.toString());
     }

@@ -9,6 +9,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.api.CniAnswer;
+import warren.control.text.UserText;
 
 /// Podman's netavark has a
 /// [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of its own. Each
@@ -92,7 +93,8 @@ final class Netavark {
     }
 
     private static CniAnswer error(String message) {
-        ObjectNode error = JsonNodeFactory.instance.objectNode().put("error", message);
+        ObjectNode error =
+                JsonNodeFactory.instance.objectNode().put("error", UserText.shorten(message));
         return new CniAnswer(false, error.toString());
     }
 

@@ -10,11 +10,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// Undoes what editors, terminals and chat programs do to text. Every method takes linear time.
 public final class UserText {
     private static final String QUOTES = "\"'`‘’‚“”„«»";
     private static final int DOS_END_OF_FILE = 0x1a;
+    private static final int MAX_MESSAGE = 2000;
+
+    /// Longer than any valid name with a port and punctuation. The groups are what is kept.
+    private static final Pattern LONG_WORD = Pattern.compile("(?<!\\S)(\\S{48})\\S{237,}(\\S{16})");
 
     private UserText() {}
 
@@ -117,5 +122,16 @@ public final class UserText {
                 .flatMap(item -> Arrays.stream(value(item).split(" +")))
                 .map(UserText::value)
                 .toList();
+    }
+
+    /// Shortens a message that may repeat a user's input. It keeps both ends, because the reason or
+    /// the remedy follows the input.
+    public static String shorten(String message) {
+        String text = LONG_WORD.matcher(message).replaceAll("$1...$2");
+        return text.length() <= MAX_MESSAGE
+                ? text
+                : text.substring(0, MAX_MESSAGE / 2)
+                        + " ... "
+                        + text.substring(text.length() - MAX_MESSAGE / 4);
     }
 }
