@@ -15,6 +15,8 @@ import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Route;
 import warren.linux.route.RtnetlinkConstants;
+import warren.linux.sysctl.LinkSetting;
+import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -23,6 +25,8 @@ import warren.net.IpPrefix;
 /// in by a container's is not trusted. Peers go after the routes by them, so that no packet is
 /// lost.
 public final class KernelPlan {
+    private static final int STRICT_RP_FILTER = 1;
+
     private final Wish wish;
     private final Snapshot actual;
     private final List<Change> changes = new ArrayList<>();
@@ -58,10 +62,23 @@ public final class KernelPlan {
     private void settings(Kernel kernel) throws IOException {
         for (Wish.Setting setting : wish.settings()) {
             Integer value = kernel.setting(setting.setting(), setting.link());
-            if (value != null && value != setting.value()) {
+            if (value != null
+                    && value != setting.value()
+                    && !isFilterAlreadyLenient(setting, value, kernel)) {
                 changes.add(new Change.Set(setting.setting(), setting.link(), setting.value()));
             }
         }
+    }
+
+    /// Only a strict reverse path filter is changed. Turning one on would cost a route lookup per
+    /// packet. The kernel uses the larger of the link's value and that of `all`.
+    private static boolean isFilterAlreadyLenient(Wish.Setting setting, int value, Kernel kernel)
+            throws IOException {
+        if (setting.setting() != LinkSetting.IPV4_RP_FILTER) {
+            return false;
+        }
+        Integer all = kernel.setting(LinkSetting.IPV4_RP_FILTER, Sysctl.ALL);
+        return Math.max(value, all == null ? 0 : all) != STRICT_RP_FILTER;
     }
 
     private void links() {
