@@ -33,6 +33,9 @@ enum CounterPair {
     /// The UDP ports of gossip and diagnostics.
     static final String AGENT_PORTS = "821-" + LAST_PORT;
 
+    private static final String AGENT_PACKETS =
+            "ip6 saddr $nodes ip6 daddr $nodes udp dport " + AGENT_PORTS;
+
     /// Declares all counters, and counts the packets that arrive and leave on the underlay.
     static void addUnderlay(NftScript script, List<NftRuleset.VxlanSender> senders) {
         for (CounterPair pair : values()) {
@@ -57,17 +60,24 @@ enum CounterPair {
         }
     }
 
+    /// The rule that counts other agents' packets before routing, and so ahead of the host's
+    /// reverse path filter. Routing discards packets that arrive before the node has its address,
+    /// which is not the firewall's doing, so the rule needs [NftFeature#FIB] to leave them out.
+    static String agentBeforeRouting() {
+        return AGENT_PACKETS + " fib daddr type local " + AGENT.count("offered");
+    }
+
     /// Counts the packets of other agents and of containers.
     ///
     /// @param containers whether the node has any
-    static void addOverlay(NftScript script, boolean containers) {
-        // SpoofingRules has the other half, ahead of the host's reverse path filter.
-        script.add(
-                Hook.LATE_INPUT,
-                "iifname $tunnel ip6 daddr $nodes udp dport "
-                        + AGENT_PORTS
-                        + " "
-                        + AGENT.count("passed"));
+    /// @param beforeRouting whether the ruleset has [#agentBeforeRouting]
+    static void addOverlay(NftScript script, boolean containers, boolean beforeRouting) {
+        String agent = "iifname $tunnel " + AGENT_PACKETS;
+        if (beforeRouting) {
+            script.add(Hook.LATE_INPUT, agent + " " + AGENT.count("passed"));
+        } else {
+            AGENT.add(script, Hook.EARLY_INPUT, Hook.LATE_INPUT, agent);
+        }
         if (!containers) {
             return;
         }
@@ -99,13 +109,8 @@ enum CounterPair {
     }
 
     private void add(NftScript script, Hook before, Hook after, String match) {
-        script.add(before, match + " " + countOffered());
+        script.add(before, match + " " + count("offered"));
         script.add(after, match + " " + count("passed"));
-    }
-
-    /// The statement that counts a packet before the host's filters.
-    String countOffered() {
-        return count("offered");
     }
 
     long offered(Nftables nftables) throws IOException {

@@ -90,12 +90,13 @@ public record NftRuleset(
     public String text(Set<NftFeature> missing) {
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
-        List<VxlanSender> senders = missing.contains(NftFeature.FIB) ? List.of() : vxlanSenders;
+        boolean fib = !missing.contains(NftFeature.FIB);
+        List<VxlanSender> senders = fib ? vxlanSenders : List.of();
         NftScript script = new NftScript(variables(missing));
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
         SpoofingRules.add(
-                script, this, senders, counted, !missing.contains(NftFeature.DYNAMIC_SETS));
+                script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
             ProbeRules.addOutgoing(script, ports);
         }
@@ -105,7 +106,7 @@ public record NftRuleset(
         }
         ShortcutRules.addInput(script);
         if (counted) {
-            CounterPair.addOverlay(script, !containers.isEmpty());
+            CounterPair.addOverlay(script, !containers.isEmpty(), fib);
         }
         IsolationRules.addNodeAccess(script, served);
         if (probed) {

@@ -65,12 +65,12 @@ final class SpoofingRules {
 
     private SpoofingRules() {}
 
-    /// @param counted whether the table has named counters
+    /// @param countAgents whether to count other agents' packets here
     static void add(
             NftScript script,
             NftRuleset rules,
             List<NftRuleset.VxlanSender> senders,
-            boolean counted,
+            boolean countAgents,
             boolean dynamicSets) {
         List<String> inside = new ArrayList<>(List.of("lo", rules.tunnel()));
 
@@ -96,13 +96,7 @@ final class SpoofingRules {
                 ip6 saddr $nodes ip6 daddr $nodes accept
                 $drop
                 """
-                        .formatted(
-                                counted
-                                        ? "ip6 saddr $nodes ip6 daddr $nodes udp dport "
-                                                + CounterPair.AGENT_PORTS
-                                                + " "
-                                                + CounterPair.AGENT.countOffered()
-                                        : ""));
+                        .formatted(countAgents ? CounterPair.agentBeforeRouting() : ""));
         if (!rules.containers().isEmpty()) {
             List<String> links = rules.containers().stream().map(NftRuleset.Pin::link).toList();
             inside.addAll(links);

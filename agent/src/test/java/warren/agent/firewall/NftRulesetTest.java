@@ -37,7 +37,7 @@ class NftRulesetTest {
         "CONTAINERS, wr_pins",
         "BORROWED, wr_borrowed",
         "RELAY, 40001",
-        "VXLAN, fib",
+        "VXLAN, fib saddr",
         "VXLAN, wrvx",
         "ISOLATION, wr_isolation",
         "SERVED, wr_served"
@@ -50,7 +50,8 @@ class NftRulesetTest {
     @Test
     void withoutFibAllVxlanIsDropped() {
         String text = Rulesets.FULL.text(Set.of(NftFeature.FIB));
-        assertEquals(Rulesets.without(Use.VXLAN).text(Set.of()), text);
+        assertEquals(Rulesets.without(Use.VXLAN).text(Set.of(NftFeature.FIB)), text);
+assertFalse(text.contains("fib") || text.contains("wrvx"), text);
         assertTrue(text.contains("udp dport 4789 @th,96,24 7 counter drop"), text);
     }
 
