@@ -26,10 +26,13 @@ public sealed interface NetworkEvent {
 
     record NeighbourRemoved(Neighbour neighbour) implements NetworkEvent {}
 
-    /// Events were lost, or one was not understood: list everything again.
+    /// Something changed that no other event describes: list everything again.
     enum Resync implements NetworkEvent {
         /// There were more events than the socket can hold (`ENOBUFS`).
         OVERFLOW,
-        MALFORMED
+        /// An event was not understood.
+        MALFORMED,
+        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed, or a link has got its first.
+        SETTINGS
     }
 }

@@ -30,7 +30,10 @@ public final class NetworkMonitor implements AutoCloseable {
         ADDRESSES(RtnetlinkConstants.RTNLGRP_IPV4_IFADDR, RtnetlinkConstants.RTNLGRP_IPV6_IFADDR),
         ROUTES(RtnetlinkConstants.RTNLGRP_IPV4_ROUTE, RtnetlinkConstants.RTNLGRP_IPV6_ROUTE),
         RULES(RtnetlinkConstants.RTNLGRP_IPV4_RULE, RtnetlinkConstants.RTNLGRP_IPV6_RULE),
-        NEIGHBOURS(RtnetlinkConstants.RTNLGRP_NEIGH);
+        NEIGHBOURS(RtnetlinkConstants.RTNLGRP_NEIGH),
+        /// The sysctls of links that the kernel reports ("netconf"), such as `forwarding`. Writing
+        /// the value that one already has is not an event.
+        SETTINGS(RtnetlinkConstants.RTNLGRP_IPV4_NETCONF, RtnetlinkConstants.RTNLGRP_IPV6_NETCONF);
 
         private final int ipv4Group;
         private final int ipv6Group;
@@ -149,6 +152,7 @@ public final class NetworkMonitor implements AutoCloseable {
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourChanged::new);
             case RtnetlinkConstants.RTM_DELNEIGH ->
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourRemoved::new);
+            case RtnetlinkConstants.RTM_NEWNETCONF -> NetworkEvent.Resync.SETTINGS;
             default -> null;
         };
     }

@@ -20,6 +20,7 @@ public final class RtnetlinkConstants {
     static final int RTM_NEWRULE = 32;
     static final int RTM_DELRULE = 33;
     static final int RTM_GETRULE = 34;
+    static final int RTM_NEWNETCONF = 80;
 
     static final int AF_BRIDGE = 7;
 
@@ -95,6 +96,8 @@ public final class RtnetlinkConstants {
     static final int RTNLGRP_IPV6_IFADDR = 9;
     static final int RTNLGRP_IPV6_ROUTE = 11;
     static final int RTNLGRP_IPV6_RULE = 19;
+    static final int RTNLGRP_IPV4_NETCONF = 24;
+    static final int RTNLGRP_IPV6_NETCONF = 25;
 
     /// The protocol number of Warren's routes. The kernel does not interpret numbers from
     /// `RTPROT_STATIC` on. Neither `rtnetlink.h` nor iproute2's `rt_protos` nor FRR, which counts

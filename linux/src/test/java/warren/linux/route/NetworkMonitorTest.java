@@ -20,8 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import warren.linux.namespace.TestNamespace;
 import warren.linux.route.NetworkMonitor.Topic;
+import warren.linux.sysctl.LinkSetting;
+import warren.linux.sysctl.Sysctl;
 import warren.linux.testing.LeakCheck;
 
 /// The kernel's events after `ip` commands.
@@ -85,6 +89,19 @@ class NetworkMonitorTest {
                 String name = "wnl" + i + " ";
                 assertTrue(seen.stream().anyMatch(line -> line.startsWith(name)), name);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"IPV4_FORWARDING", "IPV6_FORWARDING"})
+    void reportsAChangeOfForwarding(LinkSetting forwarding) throws IOException {
+        Sysctl setting = Sysctl.of(forwarding, Sysctl.ALL);
+        here.namespace().run(() -> setting.write(1));
+        try (var monitor =
+                NetworkMonitor.open(here.namespace(), Set.of(Topic.SETTINGS, Topic.LINKS))) {
+            here.namespace().run(() -> setting.write(0));
+            here.ip("link set lo mtu 1400"); // so that some event arrives
+            assertEquals(NetworkEvent.Resync.SETTINGS, monitor.receive());
         }
     }
 
