@@ -2,7 +2,7 @@
 package warren.agent.health;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +17,20 @@ import warren.control.PeerCount;
 /// @param local the checks of this host
 /// @param remote the problems with peers that no local check explains
 /// @param causes why each tested peer does not answer
+/// @param tolerated drops at the tunnel's port that explain no silent peer. They are not among the
+/// findings, except as the reason for relaying
 public record Assessment(
         PeerCount count,
         List<CheckResult> local,
         List<Finding> remote,
-        Map<NodeId, Finding> causes) {
+        Map<NodeId, Finding> causes,
+        List<Finding> tolerated) {
+    /// @param relayed the names of the peers that answer through a relay
     static Assessment of(
-            List<CheckResult> checks, Connections connections, List<PeerEvidence> tested) {
+            List<CheckResult> checks,
+            Connections connections,
+            List<PeerEvidence> tested,
+            List<String> relayed) {
         List<Finding> own = CheckResult.findingsOf(checks);
         PeerCount count = connections.count();
         Map<NodeId, Finding> causes = new LinkedHashMap<>();
@@ -35,11 +42,14 @@ public record Assessment(
         int connected =
                 count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
         boolean excluded = ProblemCode.EVICTED.isIn(own) || ProblemCode.SECRET_OUTDATED.isIn(own);
+        List<Finding> drops =
+                own.stream().filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches).toList();
+        List<Finding> tolerated = Collections.disjoint(drops, causes.values()) ? drops : List.of();
         return new Assessment(
                 excluded
                         ? new PeerCount(count.total(), 0, 0)
                         : new PeerCount(count.total(), connected, count.idle()),
-                checks.stream().map(check -> relevant(check, causes.values())).toList(),
+                checks.stream().map(check -> relevant(check, tolerated, relayed)).toList(),
                 summarise(
                         causes.values().stream()
                                 .filter(cause -> !own.contains(cause))
@@ -47,29 +57,24 @@ public record Assessment(
                                 .toList(),
                         connections,
                         tested),
-                causes);
+                causes,
+                tolerated);
     }
 
-    /// A firewall may rightly drop other hosts' packets to the tunnel's port, so that matters only
-    /// if it explains a silent peer.
-    private static CheckResult relevant(CheckResult check, Collection<Finding> causes) {
-        boolean matters =
-                causes.stream()
-                        .anyMatch(
-                                cause ->
-                                        cause.node() == null
-                                                && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(
-                                                        cause));
-        String healthy =
-                check.findings().isEmpty()
-                        ? check.healthy()
-                        : "no member is affected, but " + check.findings().getFirst().line();
-        return new CheckResult(
-                check.about(),
-                healthy,
-                check.findings().stream()
-                        .filter(each -> matters || !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(each))
-                        .toList());
+    private static CheckResult relevant(
+            CheckResult check, List<Finding> tolerated, List<String> relayed) {
+        String healthy = check.healthy();
+        List<Finding> findings = new ArrayList<>();
+        for (Finding finding : check.findings()) {
+            if (!tolerated.contains(finding)) {
+                findings.add(finding);
+            } else if (relayed.isEmpty()) {
+                healthy = TunnelDrops.harmless(finding);
+            } else {
+                findings.add(TunnelDrops.relaying(finding, relayed));
+            }
+        }
+        return new CheckResult(check.about(), healthy, findings);
     }
 
     private static List<Finding> summarise(
@@ -85,7 +90,8 @@ public record Assessment(
                             "no other node has answered since "
                                     + PeerCause.TIME.format(silent.getLast().since())
                                     + ", and the cause is unknown",
-                            "if they are running, check this node's network and any upstream firewalls"));
+                            "if they are running, check this node's network and any upstream firewalls"
+                                    + PeerCause.RECONNECT));
         }
         List<Finding> all = new ArrayList<>(found);
         int untested = silent.size() - tested.size();

@@ -51,6 +51,20 @@ record Connections(PeerCount count, List<Suspect> silent) {
                 silent);
     }
 
+    /// Dates no silence from before the peer's last answer.
+    Connections after(Map<NodeId, Instant> answered) {
+        List<Suspect> dated = new ArrayList<>();
+        for (Suspect each : silent) {
+            Instant last = answered.get(each.member().id());
+            dated.add(
+                    last != null && last.isAfter(each.since())
+                            ? new Suspect(each.member(), last)
+                            : each);
+        }
+        dated.sort(Comparator.comparing(Suspect::since));
+        return new Connections(count, dated);
+    }
+
     private static Instant earlier(@Nullable Instant one, Instant other) {
         return one != null && one.isBefore(other) ? one : other;
     }

@@ -3,15 +3,18 @@ package warren.agent.health;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
@@ -36,9 +39,15 @@ public final class Health {
     private final Host host;
     private final GossipLoop gossip;
     private final Supplier<Map<NodeId, PeerWatch.Contact>> contacts;
+    private final Predicate<NodeId> isRelayed;
     private final Supplier<List<CheckResult>> local;
     private final Function<List<Suspect>, List<PeerEvidence>> tester;
     private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
+
+    /// When silent peers last passed a test. Gossip takes seconds to notice a recovery, and would
+    /// date a second outage from the start of the first.
+    private final Map<NodeId, Instant> answered = new ConcurrentHashMap<>();
+
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
     /// @param tester tests peers in parallel
@@ -46,11 +55,13 @@ public final class Health {
             Host host,
             GossipLoop gossip,
             Supplier<Map<NodeId, PeerWatch.Contact>> contacts,
+            Predicate<NodeId> isRelayed,
             Supplier<List<CheckResult>> local,
             Function<List<Suspect>, List<PeerEvidence>> tester) {
         this.host = host;
         this.gossip = gossip;
         this.contacts = contacts;
+        this.isRelayed = isRelayed;
         this.local = local;
         this.tester = tester;
     }
@@ -82,7 +93,7 @@ public final class Health {
             host.start("health", () -> refresh(named));
         }
         known.sort(Comparator.comparing(PeerEvidence::handle));
-        return Assessment.of(local.get(), connections, known);
+        return Assessment.of(local.get(), connections, known, relayed(connections));
     }
 
     private void refresh(List<Suspect> named) {
@@ -96,13 +107,14 @@ public final class Health {
     private Assessment assess(Predicate<PeerEvidence> reusable) {
         Connections connections = connections();
         List<PeerEvidence> tested = test(select(connections), reusable);
-        return Assessment.of(local.get(), connections, tested);
+        return Assessment.of(local.get(), connections, tested, relayed(connections));
     }
 
     /// Selects the peers to test, and discards the results of all others.
     private List<Suspect> select(Connections connections) {
         List<Suspect> named = connections.silent().reversed().stream().limit(TESTED).toList();
         results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
+        answered.keySet().retainAll(results.keySet());
         return named;
     }
 
@@ -119,10 +131,17 @@ public final class Health {
         }
         for (PeerEvidence fresh : tester.apply(untested)) {
             results.put(fresh.suspect().member().id(), fresh);
+            noteAnswer(fresh);
             tested.add(fresh);
         }
         tested.sort(Comparator.comparing(PeerEvidence::handle));
         return tested;
+    }
+
+    private void noteAnswer(PeerEvidence peer) {
+        if (peer.has(PeerEvidence.Fact.AGENT_REPLY)) {
+            answered.put(peer.suspect().member().id(), peer.tested());
+        }
     }
 
     /// Assesses this host and at most one peer, which the caller has tested. Later assessments
@@ -130,11 +149,27 @@ public final class Health {
     public Assessment assessWith(@Nullable PeerEvidence peer) {
         if (peer != null) {
             results.replace(peer.suspect().member().id(), peer);
+            noteAnswer(peer);
         }
+        Connections connections = connections();
         return Assessment.of(
                 local.get(),
-                new Connections(connections().count(), List.of()),
-                Stream.ofNullable(peer).toList());
+                new Connections(connections.count(), List.of()),
+                Stream.ofNullable(peer).toList(),
+                relayed(connections));
+    }
+
+    private List<String> relayed(Connections connections) {
+        Set<NodeId> silent =
+                connections.silent().stream()
+                        .map(each -> each.member().id())
+                        .collect(Collectors.toSet());
+        return gossip.view().members().stream()
+                .filter(each -> each.state().isListed() && !silent.contains(each.id()))
+                .filter(each -> isRelayed.test(each.id()))
+                .map(each -> each.record().name())
+                .sorted()
+                .toList();
     }
 
     /// The peers that are dead or have stopped answering. Sends nothing.
@@ -161,8 +196,8 @@ public final class Health {
     private Connections connections() {
         List<Member> listed =
                 gossip.view().members().stream().filter(each -> each.state().isListed()).toList();
-        return Connections.of(
-                listed, contacts.get(), unanswered(), host.instant(), host.nanoTime());
+        return Connections.of(listed, contacts.get(), unanswered(), host.instant(), host.nanoTime())
+                .after(answered);
     }
 
     private Map<NodeId, Long> unanswered() {

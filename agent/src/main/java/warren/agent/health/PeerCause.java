@@ -10,6 +10,7 @@ import java.util.Optional;
 import warren.agent.health.PeerEvidence.Fact;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.PathSide;
 import warren.tunnel.relay.RelayOptions;
@@ -26,7 +27,14 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     /// `warren forget` is suggested only after longer than a reboot takes.
     private static final Duration LONG_SILENCE = Duration.ofMinutes(1);
 
-    private static final String REJOIN = "run `warren leave --force` and `warren join -`";
+    static final String RECONNECT =
+            "; if all nodes changed address, pipe `warren invite` from another node into `warren join -` here";
+
+    /// Different secrets do not show which node is behind, so neither is told to discard its state.
+    private static final String COMPARE_SECRETS =
+            "run `warren status` on both nodes, and compare their epochs in `warren secret status`";
+
+    private static final int SHORT_ID = 8;
 
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
@@ -41,7 +49,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                         && peer.remote() == null
                         && !peer.has(Fact.STILL_SENDING)
                         && !peer.has(Fact.JOIN_PORT_OPEN);
-        return blocking(lostToAll ? List.of() : local)
+        return replaced()
+                .or(() -> blocking(lostToAll ? List.of() : local))
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
@@ -69,6 +78,25 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 .findFirst();
     }
 
+    /// The evidence is a signed record of a node that is alive. The peer may still be elsewhere and
+    /// switched off, so `forget` is not offered as a command to run unread.
+    private Optional<Finding> replaced() {
+        NodeRecord successor = peer.successor();
+        if (successor == null || peer.isRunning()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ProblemCode.PEER_REPLACED.of(
+                        "%s, and another node, %s (%s), now has its address"
+                                .formatted(
+                                        silence(),
+                                        successor.name(),
+                                        successor.id().toString().substring(0, SHORT_ID)),
+                        "if the machine was reinstalled or is permanently gone, run `warren forget "
+                                + peer.handle()
+                                + "`"));
+    }
+
     private Optional<Finding> membership() {
         if (state() == MemberState.LEFT) {
             return Optional.of(
@@ -80,14 +108,15 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                     preferLocal(
                             ProblemCode.SECRET_MISMATCH.of(
                                     name() + " and this node have incompatible cluster secrets",
-                                    "on the node that should return, " + REJOIN)));
+                                    COMPARE_SECRETS)));
         }
         return peer.has(Fact.NO_COMMON_SECRET)
                 ? Optional.of(
-                        ProblemCode.SECRET_OUTDATED.of(
-                                name()
-                                        + " has only outdated cluster secrets: it missed too many rotations",
-                                REJOIN + " there" + forget()))
+                        ProblemCode.SECRET_MISMATCH.of(
+                                "the last record of "
+                                        + name()
+                                        + " lists none of this node's cluster secrets",
+                                COMPARE_SECRETS + forget()))
                 : Optional.empty();
     }
 
@@ -112,7 +141,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
         String cause = "the agent of " + silence() + ", though its tunnel is up";
         return peer.has(Fact.PROBE_LOST) || peer.has(Fact.JOIN_PORT_REFUSED)
                 ? ProblemCode.PEER_AGENT_DOWN.of(
-                        cause, "start that agent with `systemctl start warren`")
+                        cause,
+                        "start that agent with `systemctl start warren`; if it runs, see `warren status` there")
                 : unknown(cause, "");
     }
 
@@ -128,15 +158,20 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 && peer.has(Fact.PROBE_LOST)
                 && !peer.has(Fact.JOIN_PORT_REFUSED)) {
             return ProblemCode.UDP_BLOCKED.of(
-                    silence() + ", though its packets reach this node",
+                    silence() + ", though its packets still reached this node a few seconds ago",
                     "allow inbound " + port + " in its host firewall and any upstream firewalls");
+        }
+        if (!peer.unresolved().isEmpty()
+                && !peer.has(Fact.JOIN_PORT_OPEN)
+                && !peer.has(Fact.JOIN_PORT_REFUSED)) {
+            return unresolved(peer.unresolved().getFirst());
         }
         if (remote != null) {
             return pathBlocked(remote, port);
         }
         if (peer.has(Fact.JOIN_PORT_OPEN)) {
             return ProblemCode.UDP_BLOCKED.of(
-                    silence() + " over UDP, though its agent accepts TCP connections",
+                    silence() + " over UDP, though its join port accepts TCP connections",
                     "run `warren doctor` there; if that finds no local cause, open "
                             + port
                             + " between the nodes in both directions");
@@ -144,9 +179,12 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
         if (peer.has(Fact.JOIN_PORT_REFUSED)) {
             return ProblemCode.PEER_AGENT_DOWN.of(
                     silence() + ": its host is up but refuses connections to Warren",
-                    "start its agent with `systemctl start warren`; if that runs, a firewall rejects Warren, so run `warren doctor` there; if it has left the cluster, run `warren forget "
-                            + peer.handle()
-                            + "`");
+                    "start its agent with `systemctl start warren`; if that runs, a firewall rejects Warren, so run `warren doctor` there"
+                            + (isGone()
+                                    ? "; if it has left the cluster, run `warren forget "
+                                            + peer.handle()
+                                            + "`"
+                                    : ""));
         }
         return unknown(silence(), "check that its host is running and connected, and ");
     }
@@ -179,6 +217,15 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                                 + relay);
     }
 
+    private Finding unresolved(String host) {
+        return ProblemCode.ENDPOINT_UNRESOLVED.of(
+                silence() + ", and its host name " + host + " does not resolve here",
+                "check the DNS record and this host's resolver with `getent hosts "
+                        + host
+                        + "`"
+                        + forget());
+    }
+
     private Finding dropsGossip() {
         return ProblemCode.FIREWALL_DROPS_GOSSIP
                 .of(
@@ -190,13 +237,19 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     private Finding unknown(String cause, String firstStep) {
         return ProblemCode.PEER_UNREACHABLE.of(
                 cause + ", and the cause is unknown",
-                firstStep + "run `warren doctor` there" + forget());
+                firstStep
+                        + "run `warren doctor` there"
+                        + (othersConnected || peer.isRunning() ? "" : RECONNECT)
+                        + forget());
+    }
+
+    /// Whether the members agree that the peer is dead, and this node has no sign of the contrary.
+    private boolean isGone() {
+        return state() == MemberState.DEAD && !peer.isRunning();
     }
 
     private String forget() {
-        return state() == MemberState.DEAD
-                        && !peer.isConnected()
-                        && silentFor().compareTo(LONG_SILENCE) >= 0
+        return isGone() && silentFor().compareTo(LONG_SILENCE) >= 0
                 ? "; if it is permanently gone, run `warren forget " + peer.handle() + "`"
                 : "";
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.PathSide;
 
@@ -13,6 +14,9 @@ import warren.control.PathSide;
 /// @param handle identifies the peer in a command
 /// @param port the UDP port of its tunnel
 /// @param route what is wrong with this host's routes to it; null if nothing is
+/// @param unresolved the host names among its endpoints for which this host gets no address
+/// @param successor the node, possibly this one, that now advertises its endpoints; null if none
+/// does
 /// @param remote what its agent reports, asked directly or through another member; null if it could
 /// not be asked
 public record PeerEvidence(
@@ -22,6 +26,8 @@ public record PeerEvidence(
         int port,
         Set<Fact> facts,
         @Nullable Finding route,
+        List<String> unresolved,
+        @Nullable NodeRecord successor,
         @Nullable PathSide remote) {
     /// What a test can establish.
     public enum Fact {
@@ -49,6 +55,7 @@ public record PeerEvidence(
 
     public PeerEvidence {
         facts = Set.copyOf(facts);
+        unresolved = List.copyOf(unresolved);
     }
 
     public boolean has(Fact fact) {
@@ -58,6 +65,11 @@ public record PeerEvidence(
     /// Whether the tunnel carries packets in both directions.
     public boolean isConnected() {
         return has(Fact.PING_REPLY) || has(Fact.AGENT_REPLY);
+    }
+
+    /// Whether anything authenticated has recently come from the peer, by any path.
+    public boolean isRunning() {
+        return isConnected() || remote != null || has(Fact.PROBE_REPLY) || has(Fact.STILL_SENDING);
     }
 
     public String name() {

@@ -11,6 +11,9 @@ import warren.control.Step;
 /// Converts between findings and the steps of an explanation, which are all that older agents
 /// understand.
 public final class Steps {
+    /// Claims no more than the counters show: they do not cover the ports for joins and relays.
+    public static final String NO_DROPS = "no drops of tunnel or container traffic were counted";
+
     /// Older agents decide by these subjects what a step can explain.
     private static final Map<String, ProblemCode> SUBJECTS =
             Map.of(

@@ -15,6 +15,7 @@ import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
+import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.TcpConnections;
 import warren.agent.loop.Loop;
@@ -57,6 +58,8 @@ public interface Host extends InstantSource {
     /// The established TCP connections.
     List<TcpConnections.Connection> connections() throws IOException;
 
+    Conntrack conntrack() throws IOException;
+
     /// The IPv4 DNS servers in use, including those behind systemd-resolved.
     List<IpAddress> dnsServers() throws IOException;
 
@@ -64,7 +67,7 @@ public interface Host extends InstantSource {
 
     Plug openPlug() throws IOException;
 
-    /// Calls `changed` after each change of links, addresses or routes, on any thread.
+    /// Calls `changed` after each change of links, addresses, routes or forwarding, on any thread.
     Closeable watch(Runnable changed) throws IOException;
 
     /// Binds a UDP socket for members inside the tunnel, and starts to receive.

@@ -30,6 +30,7 @@ import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
+import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.TcpConnections;
@@ -119,7 +120,8 @@ public final class LinuxHost implements Host {
                                 NetworkMonitor.Topic.ADDRESSES,
                                 NetworkMonitor.Topic.ROUTES,
                                 NetworkMonitor.Topic.RULES,
-                                NetworkMonitor.Topic.NEIGHBOURS));
+                                NetworkMonitor.Topic.NEIGHBOURS,
+                                NetworkMonitor.Topic.SETTINGS));
         start("kernel-events", () -> receive(monitor, changed));
         return monitor::close;
     }
@@ -248,6 +250,11 @@ public final class LinuxHost implements Host {
     @Override
     public List<TcpConnections.Connection> connections() throws IOException {
         return TcpConnections.established();
+    }
+
+    @Override
+    public Conntrack conntrack() throws IOException {
+        return Conntrack.read();
     }
 
     @Override

@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftFeature;
 import warren.agent.health.CheckResult;
+import warren.agent.health.Steps;
+import warren.agent.kernel.Conntrack;
 import warren.agent.problem.ProblemCode;
 import warren.agent.report.Mistaken;
 import warren.agent.report.UnequalTrust;
@@ -49,8 +51,8 @@ final class NodeHealth {
                         endpoint()),
                 new CheckResult(
                         "routes", "no other route takes overlay traffic", parts.routes.problems()),
-                new CheckResult(
-                        "firewall", "this host's firewall drops no Warren traffic", firewall()),
+                new CheckResult("firewall", Steps.NO_DROPS, firewall()),
+                conntrack(),
                 CheckResult.of("clock", "has not gone back", parts.clock.problem()),
                 new CheckResult("paths", "no problems with relaying or trusted LANs", paths()),
                 new CheckResult(
@@ -106,6 +108,15 @@ final class NodeHealth {
                             NftFeature.MASQUERADE.absence(), "use a kernel that has it"));
         }
         return found;
+    }
+
+    private CheckResult conntrack() {
+        try {
+            Conntrack table = parts.host.conntrack();
+            return CheckResult.of("conntrack", "the table is not full", table.problem());
+        } catch (IOException e) {
+            return CheckResult.of("conntrack", "not checked: " + e.getMessage(), null);
+        }
     }
 
     private List<Finding> paths() {

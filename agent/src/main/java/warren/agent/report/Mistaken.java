@@ -9,20 +9,25 @@ import java.util.TreeMap;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 
 /// Finds nodes that are easily confused, and describes them in findings for `status`. Pure.
 public final class Mistaken {
+    private static final String RESET_CLONE =
+            "find out which machine is the copy; on that one only, stop the agent, remove /var/lib/warren and join again";
+
     private Mistaken() {}
 
-    /// Names used by more than one node. Harmless: ids identify nodes.
+    /// Names used by more than one node. Harmless: ids identify nodes. A dead node does not count:
+    /// it has a finding of its own, and cannot be renamed.
     public static List<Finding> doubled(MembersView view) {
         Map<String, List<NodeId>> bearers = new TreeMap<>();
         bearers.computeIfAbsent(view.own().name(), _ -> new ArrayList<>()).add(view.own().id());
         for (Member member : view.members()) {
-            if (member.state().isListed()) {
+            if (member.state().isListed() && member.state() != MemberState.DEAD) {
                 bearers.computeIfAbsent(member.record().name(), _ -> new ArrayList<>())
                         .add(member.id());
             }
@@ -54,7 +59,7 @@ public final class Mistaken {
             findings.add(
                     ProblemCode.CLONED_NODE.of(
                             "another machine runs with this node's identity (a copied disk?)",
-                            "stop its agent and remove /var/lib/warren there, or here"));
+                            RESET_CLONE));
         }
         for (Member member : view.members()) {
             if (clones.contains(member.id())) {
@@ -66,7 +71,7 @@ public final class Mistaken {
                                         + " ("
                                         + record.id()
                                         + "), a copied disk?",
-                                "stop one of the agents and remove" + " /var/lib/warren there"));
+                                RESET_CLONE));
             }
         }
         return findings;

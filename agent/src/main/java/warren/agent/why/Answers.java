@@ -31,6 +31,9 @@ final class Answers {
     /// For a TCP connection.
     private static final Duration KNOCK = Duration.ofMillis(800);
 
+    /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
+    static final String NO_NAT = "no-nat";
+
     private final Host host;
     private final GossipLoop gossip;
     private final Lookout lookout;
@@ -80,7 +83,7 @@ final class Answers {
             case SIDE -> about == null ? null : lookout.look(about, addresses(target)).json();
             case PING -> about == null ? null : ping.ping(name(), about, null).json();
             case PATHS -> matrix.answer(Objects.requireNonNullElse(target, "")).json();
-            case KNOCK -> about == null ? null : knock(about).json();
+            case KNOCK -> about == null ? null : knock(about, NO_NAT.equals(target)).json();
         };
     }
 
@@ -123,7 +126,7 @@ final class Answers {
     }
 
     /// Connects to a node's join port, where its signed record says that it is.
-    private Step knock(Member node) throws IOException {
+    private Step knock(Member node, boolean withoutNat) throws IOException {
         HostNetwork here;
         try (Kernel kernel = host.openKernel()) {
             here = new HostNetwork(kernel.snapshot());
@@ -144,9 +147,12 @@ final class Answers {
         if (all.isEmpty()) {
             return Step.unknown(name(), about, "this node has no route to any address of that one");
         }
-        if (!node.record().content().relays().isEmpty()) {
+        if (!withoutNat && !node.record().content().relays().isEmpty()) {
             return Step.unknown(
-                    name(), about, "blocked by NAT, so join new nodes through another node");
+                    name(),
+                    about,
+                    "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
+                            .formatted(name(), node.record().name()));
         }
         return Step.bad(
                 name(),

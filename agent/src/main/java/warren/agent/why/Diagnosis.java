@@ -11,6 +11,7 @@ import warren.agent.health.Assessment;
 import warren.agent.health.CheckResult;
 import warren.agent.health.PeerEvidence;
 import warren.agent.health.PeerEvidence.Fact;
+import warren.agent.health.TunnelDrops;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
@@ -43,13 +44,13 @@ record Diagnosis(
         List<Finding> onPath =
                 Stream.concat(
                                 Stream.of(cause, silence, skew).flatMap(Stream::ofNullable),
-                                atEitherEnd())
+                                Stream.concat(atEitherEnd(), reasonsForRelay()))
                         .distinct()
                         .toList();
 
-        List<Step> steps = new ArrayList<>(own.steps());
+        List<Step> steps = new ArrayList<>(steps(own, peer.name()));
         if (remote != null) {
-            steps.addAll(remote.steps());
+            steps.addAll(steps(remote, own.node()));
             steps.addAll(CheckResult.of("clock", "the clocks agree", skew).steps(own.node()));
         }
         steps.addAll(path.details);
@@ -81,7 +82,12 @@ record Diagnosis(
 
     /// The command may run on a third node, so "this host" needs a name.
     private String sentence(Finding finding) {
-        return (own.findings().contains(finding) ? finding.on(own.node()) : finding).line();
+        return (own.findings().contains(finding)
+                                || (finding.node() == null
+                                        && ProblemCode.FIREWALL_FORCES_RELAY.matches(finding))
+                        ? finding.on(own.node())
+                        : finding)
+                .line();
     }
 
     private @Nullable Finding cause(@Nullable Finding silence) {
@@ -110,6 +116,48 @@ record Diagnosis(
                 .filter(each -> !ProblemCode.FIREWALL_DROPS_TUNNEL.matches(each));
     }
 
+    private Stream<Finding> reasonsForRelay() {
+        return !isRelayed()
+                ? Stream.empty()
+                : Stream.concat(
+                        health.findings().stream()
+                                .filter(ProblemCode.FIREWALL_FORCES_RELAY::matches),
+                        peer.remoteFindings().stream()
+                                .filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)
+                                .map(each -> TunnelDrops.relaying(each, List.of(own.node()))));
+    }
+
+    private boolean isRelayed() {
+        return peer.isConnected() && path.kind.startsWith("relayed");
+    }
+
+    /// The steps of one end. It reports drops at the tunnel's port as bad, but they are only if
+    /// they
+    /// explain a silent peer.
+    ///
+    /// @param other the name of the node at the other end
+    private List<Step> steps(PathSide side, String other) {
+        Finding silence = health.causes().get(peer.suspect().member().id());
+        List<Step> steps = new ArrayList<>(side.steps());
+        if (silence != null && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(silence)) {
+            return steps;
+        }
+        for (Finding drops : side.findings()) {
+            if (ProblemCode.FIREWALL_DROPS_TUNNEL.matches(drops)) {
+                String text =
+                        isRelayed()
+                                ? TunnelDrops.relaying(drops, List.of(other)).line()
+                                : TunnelDrops.harmless(drops);
+                steps.replaceAll(
+                        step ->
+                                step.text().equals(drops.line())
+                                        ? Step.unknown(step.node(), step.about(), text)
+                                        : step);
+            }
+        }
+        return steps;
+    }
+
     /// Neither end reports a problem.
     private Finding containerSilent(String address) {
         PathSide remote = peer.remote();
@@ -123,7 +171,7 @@ record Diagnosis(
         }
         return path.kind.equals("vxlan")
                 ? ProblemCode.VXLAN_BLOCKED.of(
-                        "container traffic uses VXLAN, which is blocked",
+                        "container traffic uses VXLAN, which appears to be blocked",
                         "open UDP 4789 between "
                                 + own.node()
                                 + " and "
@@ -172,12 +220,19 @@ record Diagnosis(
         return skew.compareTo(MAX_SKEW) <= 0
                 ? null
                 : ProblemCode.CLOCK_SKEW.of(
-                        "the clock of %s is %d min %s this node's"
+                        "the clock of %s is %s %s this node's"
                                 .formatted(
                                         peer,
-                                        skew.toMinutes(),
+                                        length(skew),
                                         aheadMillis > 0 ? "ahead of" : "behind"),
                         "synchronize both with NTP");
+    }
+
+    private static String length(Duration time) {
+        if (time.toHours() < 2) {
+            return time.toMinutes() + " min";
+        }
+        return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
     }
 
     static Finding missing(String node, String address) {

@@ -71,10 +71,11 @@ final class Doctor {
         }
         List<Member> witnesses = questioner.connected().stream().limit(WITNESSES).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
-            ask(witnesses, Ask.KNOCK, Step.class)
+            boolean nat = parts.reconciler().paths().nat() != null;
+            ask(witnesses, Ask.KNOCK, nat ? null : Answers.NO_NAT, Step.class)
                     .forEach(step -> report.add(ProblemCode.JOIN_PORT_BLOCKED, step));
         }
-        for (PathSide side : ask(witnesses, Ask.SIDE, PathSide.class)) {
+        for (PathSide side : ask(witnesses, Ask.SIDE, null, PathSide.class)) {
             report.add(
                     CheckResult.of(
                             "clock",
@@ -99,9 +100,10 @@ final class Doctor {
     }
 
     /// Asks other members about this node.
-    private <T extends Record & Message> List<T> ask(List<Member> members, Ask ask, Class<T> type) {
+    private <T extends Record & Message> List<T> ask(
+            List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
         MemberQuestion request =
-                MemberQuestion.about(ask, parts.gossip().view().own().id().toString(), null);
+                MemberQuestion.about(ask, parts.gossip().view().own().id().toString(), target);
         List<T> answers = new ArrayList<>();
         for (Questioner.Answer answer : questioner.askAll(members, request, Examiner.ASK)) {
             try {
@@ -119,7 +121,7 @@ final class Doctor {
         if (nat == null) {
             return questioner.connected().isEmpty()
                     ? Step.unknown(here, "NAT", "no other node to test with")
-                    : Step.good(here, "NAT", "no NAT between this node and its peers");
+                    : Step.good(here, "NAT", "no peer sees this node behind a NAT");
         }
         List<NodeId> relays = parts.gossip().view().own().content().relays();
         String names =

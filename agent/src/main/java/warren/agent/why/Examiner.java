@@ -142,14 +142,23 @@ final class Examiner {
         if (target != null && lookout.find(target) == null && !lookout.isHost(target)) {
             return bad("container", Diagnosis.missing(here, target.toString()));
         }
-        List<Finding> local = health.assessWith(null).findings();
+        Assessment assessment = health.assessWith(null);
+        List<Finding> local = assessment.findings();
         PathSide side = lookout.look(null, ends(source, target), local);
+        // Drops at the tunnel's port are not on this path, but they contradict the step.
+        List<Step> steps =
+                side.steps().stream()
+                        .filter(
+                                step ->
+                                        assessment.tolerated().isEmpty()
+                                                || !step.text().equals(Steps.NO_DROPS))
+                        .toList();
         String fine = (target == null ? here : target + " on " + here) + " answers its own node";
         boolean good = side.findings().isEmpty();
         return new Explanation(
                 good,
                 good ? fine : side.findings().getFirst().on(here).line(),
-                side.steps(),
+                steps,
                 Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
     }
 
@@ -174,16 +183,26 @@ final class Examiner {
             reached = (source == null && !network(target).isCommon()) || reaches(source, target);
             evidence = tester.test(evidence.suspect(), target);
         }
+        // The first large packet may have been lost by chance, or sent before the handshake.
+        boolean passesLarge =
+                isTrue(large)
+                        || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
+                                && questioner.echoes(peer, size, ASK));
         Assessment assessment = health.assessWith(evidence);
         PathSide side =
                 lookout.look(
-                        peer, ends(source, target), CheckResult.findingsOf(assessment.local()));
+                        peer,
+                        ends(source, target),
+                        Stream.concat(
+                                        CheckResult.findingsOf(assessment.local()).stream(),
+                                        assessment.tolerated().stream())
+                                .toList());
         PeerStatus status = status(peer);
         Diagnosis.Path path =
                 new Diagnosis.Path(
                         status == null ? "none" : status.path(),
                         mtu,
-                        isTrue(large),
+                        passesLarge,
                         reached,
                         details(peer, status));
         return new Diagnosis(

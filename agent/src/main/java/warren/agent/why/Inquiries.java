@@ -92,7 +92,14 @@ public final class Inquiries implements AutoCloseable {
                             return here == null ? parts.names.apply(name) : List.of(here);
                         });
         PeerTester tester = new PeerTester(parts, questioner);
-        this.health = new Health(host, gossip, reconciler::contacts, parts.local, tester::testAll);
+        this.health =
+                new Health(
+                        host,
+                        gossip,
+                        reconciler::contacts,
+                        peer -> reconciler.ways().relay(peer) != null,
+                        parts.local,
+                        tester::testAll);
         this.examiner = new Examiner(parts, lookout, places, questioner, tester, health);
         this.ping = new PathPing(host, reconciler, questioner, examiner);
         this.matrix = new PathMatrix(parts, questioner, health);

@@ -87,12 +87,10 @@ final class Lookout {
         OwnNat nat = paths.nat();
         return nat == null
                 ? null
-                : "peers see this node at %s, behind a NAT %s"
+                : "peers see this node at %s, behind a NAT%s"
                         .formatted(
                                 nat.outside(),
-                                nat.symmetric()
-                                        ? "that maps a different port for each peer"
-                                        : "that keeps its port");
+                                nat.symmetric() ? " that maps a different port for each peer" : "");
     }
 
     /// The link that leads to a container of this node, or to one of the peer.

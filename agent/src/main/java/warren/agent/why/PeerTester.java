@@ -3,12 +3,15 @@ package warren.agent.why;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +89,8 @@ final class PeerTester {
         Later<PathSide> direct = questioner.begin(() -> askSide(peer, target));
         running.add(direct);
         Later<PathSide> forwarded = new Later<>();
+        SharedAddresses shared = new SharedAddresses(parts.gossip().view(), peer);
+        Set<String> unresolved = new ConcurrentSkipListSet<>();
         BooleanSupplier probe = null;
         Finding route = null;
         Finding detour = null;
@@ -104,7 +109,17 @@ final class PeerTester {
                 route = route(kernel, snapshot, peer);
                 detour = detour(kernel, snapshot, peer);
                 for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
-                    running.add(questioner.begin(() -> facts.addAll(connect(at))));
+                    if (!shared.isAnothers(at)) {
+                        running.add(questioner.begin(() -> facts.addAll(connect(at))));
+                    }
+                }
+                for (HostPort at : peer.record().content().endpoints()) {
+                    // A name whose lookup does not finish in time stays in the set.
+                    if (!at.isLiteral() && unresolved.add(at.host())) {
+                        running.add(
+                                questioner.begin(
+                                        () -> resolves(at.host()) && unresolved.remove(at.host())));
+                    }
                 }
             }
         } catch (IOException _) {
@@ -137,6 +152,8 @@ final class PeerTester {
                 port,
                 facts,
                 route,
+                List.copyOf(unresolved),
+                shared.successor(),
                 side == null ? forwarded.value() : side);
     }
 
@@ -252,6 +269,14 @@ final class PeerTester {
                                                 content.relays().isEmpty()
                                                         || here.isNear(each.address())))
                 .toList();
+    }
+
+    private static boolean resolves(String name) {
+        try {
+            return InetAddress.getAllByName(name).length > 0;
+        } catch (UnknownHostException _) {
+            return false;
+        }
     }
 
     private Set<Fact> connect(HostPort at) {

@@ -99,11 +99,17 @@ record SideChecks(
         return found;
     }
 
+    /// Drops that are not on the path, such as those of DNS queries.
+    private static boolean isDrop(Finding finding) {
+        return ProblemCode.FIREWALL_DROPS_DNS.matches(finding)
+                || ProblemCode.VXLAN_BLOCKED.matches(finding);
+    }
+
     List<Step> steps() {
         List<Step> steps = new ArrayList<>();
         findings().forEach(each -> steps.add(Steps.of(node, each)));
-        if (steps.isEmpty()) {
-            steps.add(Step.good(node, "firewall", "this host's firewall drops no Warren traffic"));
+        if (steps.isEmpty() && local.stream().noneMatch(SideChecks::isDrop)) {
+            steps.add(Step.good(node, "firewall", Steps.NO_DROPS));
         }
         routes.stream()
                 .filter(each -> each.finding() == null)

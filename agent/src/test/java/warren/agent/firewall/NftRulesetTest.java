@@ -51,7 +51,7 @@ class NftRulesetTest {
     void withoutFibAllVxlanIsDropped() {
         String text = Rulesets.FULL.text(Set.of(NftFeature.FIB));
         assertEquals(Rulesets.without(Use.VXLAN).text(Set.of(NftFeature.FIB)), text);
-assertFalse(text.contains("fib") || text.contains("wrvx"), text);
+        assertFalse(text.contains("fib") || text.contains("wrvx"), text);
         assertTrue(text.contains("udp dport 4789 @th,96,24 7 counter drop"), text);
     }
 

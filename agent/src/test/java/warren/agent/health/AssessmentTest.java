@@ -2,6 +2,8 @@
 package warren.agent.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.List;
@@ -44,6 +46,16 @@ class AssessmentTest {
 
     private static PeerEvidence evidence(
             Member peer, int silentSeconds, String facts, PathSide remote) {
+        return evidence(peer, silentSeconds, facts, remote, List.of(), null);
+    }
+
+    private static PeerEvidence evidence(
+            Member peer,
+            int silentSeconds,
+            String facts,
+            PathSide remote,
+            List<String> unresolved,
+            NodeRecord successor) {
         return new PeerEvidence(
                 new Suspect(peer, NOW.minusSeconds(silentSeconds)),
                 NOW,
@@ -51,6 +63,8 @@ class AssessmentTest {
                 51820,
                 words(facts).map(PeerEvidence.Fact::valueOf).collect(Collectors.toSet()),
                 null,
+                unresolved,
+                successor,
                 remote);
     }
 
@@ -62,7 +76,8 @@ class AssessmentTest {
         return Assessment.of(
                         List.of(new CheckResult("x", "fine", findings(local))),
                         connections,
-                        silent.stream().limit(4).toList())
+                        silent.stream().limit(4).toList(),
+                        List.of())
                 .findings();
     }
 
@@ -95,7 +110,7 @@ class AssessmentTest {
     BOTH_BEHIND_NAT | | healthy | 1 | no-relay
     BOTH_BEHIND_NAT | | | 1 | peer-unreachable
     OTHER_SECRET JOIN_PORT_OPEN | SECRET_MISMATCH | | 1 | secret-mismatch
-    NO_COMMON_SECRET | | | 1 | secret-outdated
+    NO_COMMON_SECRET | | | 1 | secret-mismatch
     """)
     void reportsOnlyWhatTheEvidenceSupports(
             String facts, String local, String remote, int connected, String codes) {
@@ -107,6 +122,60 @@ class AssessmentTest {
                         connected,
                         List.of(evidence(member(1, MemberState.DEAD), 90, facts, side)));
         assertEquals(words(codes).toList(), found.stream().map(Finding::code).toList());
+        assertFalse(found.toString().contains("leave --force"), found::toString);
+        if (side != null || facts.matches(".*(_REPLY|STILL_SENDING).*")) {
+            assertFalse(found.toString().contains("forget"), () -> "it runs: " + found);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    # facts | unresolved name | another node has its address | reported | text
+    PROBE_LOST | home.test | false | endpoint-unresolved | home.test does not resolve
+    JOIN_PORT_REFUSED | home.test | false | peer-agent-down | refuses connections
+    PROBE_LOST | | true | peer-replaced | `warren forget n1`
+    PROBE_LOST STILL_SENDING | | true | udp-blocked | its packets
+    """)
+    void namesAProblemWithTheAddressUnlessThePeerWasFound(
+            String facts, String name, boolean replaced, String code, String text) {
+        PeerEvidence peer =
+                evidence(
+                        member(1, MemberState.DEAD),
+                        20,
+                        facts,
+                        null,
+                        words(name).toList(),
+                        replaced ? member(2, MemberState.ALIVE).record() : null);
+        List<Finding> found = assess(null, 1, List.of(peer));
+        assertEquals(List.of(code), found.stream().map(Finding::code).toList());
+        assertTrue(found.getFirst().line().contains(text), found::toString);
+    }
+
+    @Test
+    void dropsAtTheTunnelPortAreTheReasonForARelay() {
+        List<CheckResult> checks =
+                List.of(new CheckResult("firewall", "fine", findings("FIREWALL_DROPS_TUNNEL")));
+        Connections all = new Connections(new PeerCount(2, 2, 0), List.of());
+        assertEquals(
+                List.of(
+                        ProblemCode.FIREWALL_FORCES_RELAY.of(
+                                "cause, and traffic with c needs a relay", "remedy")),
+                Assessment.of(checks, all, List.of(), List.of("c")).findings());
+        assertEquals(List.of(), Assessment.of(checks, all, List.of(), List.of()).findings());
+    }
+
+    @Test
+    void aSecondOutageStartsAfterTheLastAnswer() {
+        Member peer = member(1, MemberState.DEAD);
+        Connections before =
+                new Connections(new PeerCount(1, 0, 0), List.of(new Suspect(peer, NOW)));
+        assertEquals(before, before.after(Map.of(peer.id(), NOW.minusSeconds(9))));
+        assertEquals(
+                List.of(new Suspect(peer, NOW.plusSeconds(9))),
+                before.after(Map.of(peer.id(), NOW.plusSeconds(9))).silent());
     }
 
     @Test

@@ -22,6 +22,7 @@ import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Change;
+import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.TcpConnections;
@@ -62,6 +63,7 @@ public final class MemoryHost implements Host {
     /// By what they are for: the tunnel's port, or the relay's.
     private final Map<Boolean, ProbeSocket.Receiver> probes = new HashMap<>();
     private @Nullable DnsHandler dns;
+    private Conntrack conntrack = new Conntrack(0, 0);
 
     /// @param lan the prefix that contains the address
     MemoryHost(MemoryNetwork network, IpAddress address, IpPrefix lan) {
@@ -350,6 +352,15 @@ public final class MemoryHost implements Host {
     @Override
     public List<TcpConnections.Connection> connections() {
         return List.of();
+    }
+
+    public void setConntrack(Conntrack table) {
+        conntrack = table;
+    }
+
+    @Override
+    public Conntrack conntrack() {
+        return conntrack;
     }
 
     @Override

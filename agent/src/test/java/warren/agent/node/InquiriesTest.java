@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryHost;
+import warren.agent.kernel.Conntrack;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
+import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
@@ -159,6 +161,48 @@ class InquiriesTest {
             assertEquals(
                     List.of(code), found.stream().map(Finding::code).toList(), found::toString);
         }
+    }
+
+    @Test
+    void allThreeCommandsReportAFullConntrackTable() throws IOException {
+        a.host().setConntrack(new Conntrack(127, 128));
+        assertCode("conntrack-full", 2);
+        assertEquals(
+                "sysctl -w net.netfilter.nf_conntrack_max=256",
+                a.daemon().status().findings().getFirst().command());
+        assertTrue(
+                why(b, null, "a").verdict().contains("on a, this host's conntrack table is full"));
+        for (Conntrack room : List.of(new Conntrack(100, 128), new Conntrack(100, 0))) {
+            a.host().setConntrack(room);
+            assertEquals(List.of(), a.daemon().status().findings());
+        }
+    }
+
+    @Test
+    void aReinstalledMachineIsRecognisedAndItsOldNodeCanBeForgotten() throws IOException {
+        String old = b.daemon().status().node().id();
+        agents.network().connect((from, to) -> from != b.host() && to != b.host());
+        b.daemon().leave(new LeaveRequest(true));
+        agents.unite();
+        b.daemon().join(new JoinRequest(a.daemon().node().token().token(), "b", List.of()));
+        agents.pass(Duration.ofSeconds(40));
+        String handle = old.substring(0, 8);
+        for (Agents.Agent each : agents.all()) {
+            for (List<Finding> found :
+                    List.of(
+                            each.daemon().status().findings(),
+                            each.daemon().doctor().findings(),
+                            why(each, null, old).findings())) {
+                assertEquals(
+                        List.of("peer-replaced"),
+                        found.stream().map(Finding::code).toList(),
+                        found::toString);
+                assertTrue(found.getFirst().remedy().contains("`warren forget " + handle + "`"));
+            }
+        }
+        a.daemon().node().forget(new NodeRequest(handle));
+        agents.pass(Duration.ofSeconds(10));
+        assertEquals(List.of(), c.daemon().status().findings());
     }
 
     @Test

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.health.Assessment;
 import warren.agent.health.PeerEvidence;
+import warren.agent.health.Steps;
 import warren.agent.health.Suspect;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
@@ -26,6 +27,7 @@ import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.PathSide;
 import warren.control.PeerCount;
+import warren.control.Step;
 
 /// Why a container on a connected node does not answer. `AssessmentTest` covers silent nodes.
 class DiagnosisTest {
@@ -69,11 +71,14 @@ class DiagnosisTest {
                         51820,
                         Set.of(PeerEvidence.Fact.AGENT_REPLY),
                         null,
+                        List.of(),
+                        null,
                         remote);
         return new Diagnosis(
                         own,
                         peer,
-                        new Assessment(new PeerCount(1, 1, 0), List.of(), List.of(), Map.of()),
+                        new Assessment(
+                                new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of()),
                         TARGET,
                         new Diagnosis.Path(kind, 1420, large, answers, List.of()))
                 .explain();
@@ -118,18 +123,43 @@ class DiagnosisTest {
                 found.verdict());
     }
 
-    @Test
-    void clockSkewIsMentionedButIsNoFailure() {
+    @ParameterizedTest
+    @CsvSource({"direct, false", "relayed by c, true"})
+    void dropsAtThePeersTunnelPortMatterOnlyOnARelayedPath(String kind, boolean blamed) {
         Explanation found =
                 explain(
                         side("a", 0, null, "wg0", null),
-                        side("b", 600_000, null, "wg0", "up"),
+                        side("b", 0, ProblemCode.FIREWALL_DROPS_TUNNEL, "wg0", "up"),
+                        kind,
+                        true,
+                        true);
+        assertTrue(found.good());
+        assertEquals(List.of(), found.steps().stream().filter(Step::isBad).toList());
+        assertEquals(blamed, ProblemCode.FIREWALL_FORCES_RELAY.isIn(found.findings()));
+        assertEquals(
+                blamed,
+                found.verdict().contains("But on b, cause, and traffic with a needs a relay"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIREWALL_DROPS_DNS", "FIREWALL_DROPS_TUNNEL", "VXLAN_BLOCKED"})
+    void aFirewallThatDropsIsNotCleared(ProblemCode drops) {
+        assertFalse(side("a", 0, drops, "wg0", null).steps().toString().contains(Steps.NO_DROPS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10 min", "300, 5 h", "575999, 399 days"})
+    void clockSkewIsMentionedButIsNoFailure(long minutes, String text) {
+        Explanation found =
+                explain(
+                        side("a", 0, null, "wg0", null),
+                        side("b", minutes * 60_000, null, "wg0", "up"),
                         "direct",
                         true,
                         true);
         assertTrue(found.good());
         assertTrue(
-                found.verdict().contains("1420 bytes). But the clock of b is 10 min ahead"),
+                found.verdict().contains("1420 bytes). But the clock of b is " + text + " ahead"),
                 found.verdict());
     }
 }
