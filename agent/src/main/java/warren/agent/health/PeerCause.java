@@ -28,11 +28,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     private static final Duration LONG_SILENCE = Duration.ofMinutes(1);
 
     static final String RECONNECT =
-            "; if all nodes changed address, pipe `warren invite` from another node into `warren join -` here";
-
-    /// Different secrets do not show which node is behind, so neither is told to discard its state.
-    private static final String COMPARE_SECRETS =
-            "run `warren status` on both nodes, and compare their epochs in `warren secret status`";
+            "; if all nodes changed address, pipe `warren invite` from another node into `warren join -` on this node";
 
     private static final int SHORT_ID = 8;
 
@@ -103,20 +99,19 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                     ProblemCode.PEER_LEFT.of(
                             name() + " left the cluster", "run `warren join -` on it to rejoin"));
         }
-        if (peer.has(Fact.OTHER_SECRET)) {
-            return Optional.of(
-                    preferLocal(
-                            ProblemCode.SECRET_MISMATCH.of(
-                                    name() + " and this node have incompatible cluster secrets",
-                                    COMPARE_SECRETS)));
+        if (peer.secrets() != null) {
+            return Optional.of(peer.secrets());
         }
+        // Different secrets do not show which node is behind, so neither is told to discard its
+        // state.
         return peer.has(Fact.NO_COMMON_SECRET)
                 ? Optional.of(
                         ProblemCode.SECRET_MISMATCH.of(
                                 "the last record of "
                                         + name()
                                         + " lists none of this node's cluster secrets",
-                                COMPARE_SECRETS + forget()))
+                                "compare `warren status` and `warren secret status` on both nodes"
+                                        + forget()))
                 : Optional.empty();
     }
 
@@ -219,7 +214,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
 
     private Finding unresolved(String host) {
         return ProblemCode.ENDPOINT_UNRESOLVED.of(
-                silence() + ", and its host name " + host + " does not resolve here",
+                silence() + ", and its host name " + host + " does not resolve on this host",
                 "check the DNS record and this host's resolver with `getent hosts "
                         + host
                         + "`"

@@ -14,6 +14,7 @@ import warren.control.PathSide;
 /// @param handle identifies the peer in a command
 /// @param port the UDP port of its tunnel
 /// @param route what is wrong with this host's routes to it; null if nothing is
+/// @param secrets what join exchanges showed about its cluster secrets; null if no mismatch
 /// @param unresolved the host names among its endpoints for which this host gets no address
 /// @param successor the node, possibly this one, that now advertises its endpoints; null if none
 /// does
@@ -26,6 +27,7 @@ public record PeerEvidence(
         int port,
         Set<Fact> facts,
         @Nullable Finding route,
+        @Nullable Finding secrets,
         List<String> unresolved,
         @Nullable NodeRecord successor,
         @Nullable PathSide remote) {
@@ -47,8 +49,6 @@ public record PeerEvidence(
         SESSION,
         /// Neither node has an address that the other can be expected to reach.
         BOTH_BEHIND_NAT,
-        /// Each node refuses the other's cluster secret.
-        OTHER_SECRET,
         /// Its record names none of this node's secrets.
         NO_COMMON_SECRET
     }

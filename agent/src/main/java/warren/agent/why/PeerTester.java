@@ -94,8 +94,10 @@ final class PeerTester {
         BooleanSupplier probe = null;
         Finding route = null;
         Finding detour = null;
+        Finding secrets = null;
         try (Kernel kernel = host.openKernel()) {
             addKnownFacts(suspect, facts);
+            secrets = parts.rejoiner().explain(peer.id());
             if (!facts.contains(Fact.AGENT_REPLY)) {
                 running.add(
                         questioner.begin(
@@ -152,6 +154,7 @@ final class PeerTester {
                 port,
                 facts,
                 route,
+                secrets,
                 List.copyOf(unresolved),
                 shared.successor(),
                 side == null ? forwarded.value() : side);
@@ -187,7 +190,7 @@ final class PeerTester {
         }
     }
 
-    private void addKnownFacts(Suspect suspect, Set<Fact> facts) throws IOException {
+    private void addKnownFacts(Suspect suspect, Set<Fact> facts) {
         NodeRecord peer = suspect.member().record();
         PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
         if (contact != null
@@ -210,9 +213,6 @@ final class PeerTester {
                 parts.gossip().standing().epochs().stream().map(Epoch::tag).toList(),
                 peer.content().epochs())) {
             facts.add(Fact.NO_COMMON_SECRET);
-        }
-        if (parts.rejoiner().apart().stream().anyMatch(each -> each.id().equals(peer.id()))) {
-            facts.add(Fact.OTHER_SECRET);
         }
     }
 

@@ -29,6 +29,9 @@ import warren.control.Step;
 class AssessmentTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
 
+    /// Stands among the facts for a refused join exchange.
+    private static final String REFUSED = "OTHER_SECRET";
+
     private static Member member(int number, MemberState state) {
         NodeRecord record = TestNodes.node("n" + number, 20 + number).own();
         return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
@@ -61,8 +64,14 @@ class AssessmentTest {
                 NOW,
                 peer.record().name(),
                 51820,
-                words(facts).map(PeerEvidence.Fact::valueOf).collect(Collectors.toSet()),
+                words(facts)
+                        .filter(fact -> !fact.equals(REFUSED))
+                        .map(PeerEvidence.Fact::valueOf)
+                        .collect(Collectors.toSet()),
                 null,
+                words(facts).anyMatch(REFUSED::equals)
+                        ? findings("SECRET_MISMATCH").getFirst()
+                        : null,
                 unresolved,
                 successor,
                 remote);

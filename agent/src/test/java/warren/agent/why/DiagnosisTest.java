@@ -71,6 +71,7 @@ class DiagnosisTest {
                         51820,
                         Set.of(PeerEvidence.Fact.AGENT_REPLY),
                         null,
+                        null,
                         List.of(),
                         null,
                         remote);
