@@ -152,6 +152,13 @@ public record NodeNetwork(
         wish.links.add(new Wish.LinkWish(link.index(), mtu));
         wish.settings.add(new Wish.Setting(LinkSetting.IPV6_DISABLE, link.name(), 0));
         wish.settings.add(new Wish.Setting(LinkSetting.IPV6_ACCEPT_RA, link.name(), 0));
+        // Each direction selects VXLAN or the tunnel separately, so a strict reverse path filter
+        // would drop replies. The loose one also drops them on a link without an IPv4 address.
+        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_RP_FILTER, tunnel.name(), 2));
+        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_RP_FILTER, link.name(), 2));
+        hostAddresses.stream()
+                .filter(IpAddress::isV4)
+                .forEach(host -> wish.addresses.add(address(link, host)));
     }
 
     /// IPv4 forwards by the link a packet came in by, IPv6 only where `all` says so too: see
