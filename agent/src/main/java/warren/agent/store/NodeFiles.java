@@ -95,7 +95,7 @@ public final class NodeFiles {
     public static final String CONTAINERS = "containers.json";
     public static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
-    private static final String DOCKER = "docker";
+    public static final String DOCKER = "docker";
     private static final String CNI = "cni";
     private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String PENDING_PEERS = "pending-peers";
