@@ -195,7 +195,7 @@ final class Refusals {
         return ProblemCode.SECRET_MISMATCH.of(
                 "the agent at %s rejects this node's cluster secrets, and has not proved that it is %s"
                         .formatted(refusal.address(), name),
-                ("run `warren status` on that host. If it is no longer %s of this cluster and that"
+                ("run `warren status` on that host. If it no longer runs node %s and that"
                                 + " node is gone for good, run `warren forget %s`; otherwise compare"
                                 + " `warren secret status` on both nodes, and rejoin the one with"
                                 + " the lower epoch")

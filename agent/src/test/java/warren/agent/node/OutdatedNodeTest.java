@@ -155,12 +155,13 @@ final class OutdatedNodeTest {
         agents.pass(SETTLE);
 
         assertProblem(b, "secret-mismatch", "rejects this node's cluster secrets");
-        assertAdmits(b);
+        invite(b);
 
         a.daemon().leave(new LeaveRequest(false));
         agents.pass(SETTLE);
         String problems = b.daemon().status().problems().toString();
         assertFalse(problems.contains("secret"), problems);
+        assertAdmits(b);
     }
 
     @Test
@@ -172,6 +173,23 @@ final class OutdatedNodeTest {
         agents.pass(SETTLE);
 
         assertAdmits(b);
+    }
+
+    @Test
+    void aMemberThatSleptThroughThisNodesJoinCannotMakeItLeave() throws IOException {
+        b.powerOff();
+        Agents.Agent late = agents.join("late", a);
+        rotate(a, 1);
+        agents.pass(Duration.ofSeconds(10));
+        a.powerOff();
+        agents.network().connect((_, _) -> false);
+        b.restart();
+        rotate(b, 1);
+        agents.unite();
+        agents.pass(Duration.ofMinutes(3));
+
+        assertEquals(2, late.daemon().node().secret().epoch());
+        invite(late);
     }
 
     private void rotate(Agents.Agent agent, int times) throws IOException {
