@@ -46,6 +46,12 @@ public record Container(
         return names.title();
     }
 
+    /// The path at which to open its namespace now. Unlike [#netns], it also works if Docker has
+    /// its own mount namespace. Do not store it.
+    public Path namespacePath() {
+        return namespace == null ? SandboxPaths.resolve(netns) : netns;
+    }
+
     /// Whether Docker has attached it and has not yet said which container it is.
     public boolean isUnnamed() {
         return namespace == null && title().equals(name);

@@ -4,6 +4,7 @@ package warren.agent.dns;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,10 +36,14 @@ final class ContainerResolvers {
     /// starts the container's process. A bind mount causes no file event, so its path is polled.
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
+    /// After this long without a namespace, fast polling stops and the container is reported.
+    private static final Duration NAMESPACE_TIMEOUT = Duration.ofSeconds(10);
+
     private record Failure(String container, String reason, long atNanos) {}
 
     private final DnsListener.Shared shared;
     private final Upstream hostUpstream;
+    private final long namespaceTimeoutNanos;
     private final Thread watcher =
             Thread.ofPlatform().name("dns-namespaces").daemon().unstarted(this::watch);
     private final Map<NamespaceId, NamespaceResolver> resolvers = new ConcurrentHashMap<>();
@@ -50,13 +55,23 @@ final class ContainerResolvers {
     /// Starting containers whose namespace does not exist yet.
     private volatile List<Container> awaited = List.of();
 
+    /// Docker's containers whose namespace has been missing for too long.
+    private volatile List<Container> overdue = List.of();
+
     private volatile boolean closed;
 
     // Guarded by `this`.
     private List<Container> containers = List.of();
+    private Map<String, Long> missingSinceNanos = Map.of();
     private ContainerDnsRules hostRules = ContainerDnsRules.forHostServers(List.of());
 
     ContainerResolvers(DnsListener.Shared shared, Upstream hostUpstream) {
+        this(shared, hostUpstream, NAMESPACE_TIMEOUT);
+    }
+
+    ContainerResolvers(
+            DnsListener.Shared shared, Upstream hostUpstream, Duration namespaceTimeout) {
+        this.namespaceTimeoutNanos = namespaceTimeout.toNanos();
         this.shared = shared;
         this.hostUpstream = hostUpstream;
     }
@@ -100,11 +115,11 @@ final class ContainerResolvers {
             if (id != null) {
                 lastSeen.put(container.name(), id);
                 wanted.computeIfAbsent(id, _ -> new ArrayList<>()).add(container);
-            } else if (container.namespace() == null && !lastSeen.containsKey(container.name())) {
+            } else if (container.namespace() == null) {
                 missing.add(container);
             }
         }
-        awaited = missing;
+        trackMissing(missing, System.nanoTime());
         failures.keySet().retainAll(wanted.keySet());
         wanted.forEach(this::update);
         resolvers.forEach(
@@ -115,9 +130,27 @@ final class ContainerResolvers {
                 });
     }
 
+    private void trackMissing(List<Container> missing, long nowNanos) {
+        Map<String, Long> since = new HashMap<>();
+        List<Container> starting = new ArrayList<>();
+        List<Container> late = new ArrayList<>();
+        for (Container container : missing) {
+            long sinceNanos = missingSinceNanos.getOrDefault(container.name(), nowNanos);
+            since.put(container.name(), sinceNanos);
+            if (nowNanos - sinceNanos >= namespaceTimeoutNanos) {
+                late.add(container);
+            } else if (!lastSeen.containsKey(container.name())) {
+                starting.add(container);
+            }
+        }
+        missingSinceNanos = since;
+        awaited = starting;
+        overdue = late;
+    }
+
     /// Null if the container's namespace does not exist.
     private @Nullable NamespaceId namespaceOf(Container container) {
-        try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
+        try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
             NamespaceId expected = container.namespace();
             return expected == null || expected.equals(namespace.id()) ? namespace.id() : null;
         } catch (NamespaceException e) {
@@ -166,6 +199,12 @@ final class ContainerResolvers {
         Map<String, TreeSet<String>> byReason = new TreeMap<>();
         for (Failure failure : failures.values()) {
             byReason.computeIfAbsent(failure.reason, _ -> new TreeSet<>()).add(failure.container);
+        }
+        for (Container container : overdue) {
+            String reason =
+                    "the agent finds no network namespace for it in "
+                            + container.netns().getParent();
+            byReason.computeIfAbsent(reason, _ -> new TreeSet<>()).add(container.title());
         }
         List<String> problems = new ArrayList<>();
         byReason.forEach(

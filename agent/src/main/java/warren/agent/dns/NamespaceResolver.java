@@ -42,7 +42,7 @@ final class NamespaceResolver implements Closeable {
             throws IOException {
         this.sockets =
                 new ContainerSockets(
-                        attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
+                        attachments.getFirst().namespacePath(), id, ContainerDnsRules.FORWARDER);
         this.addresses = attachments.stream().map(Container::address).toList();
         try (NetworkNamespace namespace = sockets.openNamespace()) {
             enableLoopback(namespace);
@@ -87,7 +87,7 @@ final class NamespaceResolver implements Closeable {
         NamespaceId id = sockets.id();
         sockets =
                 new ContainerSockets(
-                        attachments.getFirst().netns(), id, ContainerDnsRules.FORWARDER);
+                        attachments.getFirst().namespacePath(), id, ContainerDnsRules.FORWARDER);
         ContainerDnsRules wanted =
                 docker == null ? hostRules.keeping(installed) : ContainerDnsRules.DOCKER;
         if (!wanted.equals(installed) || nowNanos - verifiedNanos >= VERIFY_NANOS) {

@@ -20,6 +20,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -361,6 +362,33 @@ class ContainerResolversTest {
         assertEquals(FROM_AGENT, resolve("remote"));
         Files.delete(late);
         awaitSocketsClosed();
+    }
+
+    @Test
+    void reportsANamespaceThatDoesNotAppearUntilItDoes() throws IOException {
+        Path empty = Files.createFile(directory.resolve("empty"));
+        agent = new ContainerResolvers(shared, MemoryDns::noUpstream, Duration.ofMillis(50));
+        agent.serve(
+                List.of(
+                        new Container(
+                                container.name(),
+                                container.names(),
+                                empty,
+                                null,
+                                container.address(),
+                                "eth0")));
+        assertEquals(List.of(), agent.problems());
+        Eventually.holds("it is reported", () -> !agent.problems().isEmpty());
+        assertEquals(
+                List.of(
+                        "cannot set up DNS in container web: the agent finds no network namespace for it in "
+                                + directory),
+                agent.problems());
+        Files.delete(empty);
+        Files.createSymbolicLink(empty, directory.resolve("netns"));
+        Eventually.holds("the report clears", () -> agent.problems().isEmpty());
+        Eventually.holds(
+                "the rules are loaded", () -> sh("nft list tables").contains("warren_dns"));
     }
 
     @Test
