@@ -35,10 +35,14 @@ final class IsolationRules {
     }
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
-    /// a way around isolation. A borrowed interface forwards nothing that it did not before.
+    /// a way around isolation. Only connections to published ports cross between the bridge and the
+    /// overlay. A borrowed interface forwards nothing that it did not before.
     static void addForwarding(
             NftScript script, NftRuleset.Isolation isolation, List<String> borrowed) {
-        script.add(Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 $refuse");
+        script.add(
+                Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
+        // Two rules, because `ct status` never matches a packet without a conntrack entry.
+        script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
         if (!isolation.here().isEmpty()) {
             addNetworks(script, isolation);
         }
