@@ -95,7 +95,7 @@ public final class VethPlug implements Plug {
     /// Opens the container's namespace. Fails if the path now names another one, since the kernel
     /// reuses process ids.
     private static NetworkNamespace open(Container container) throws IOException {
-        NetworkNamespace namespace = NetworkNamespace.open(container.netns());
+        NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath());
         NamespaceId attached = container.namespace();
         if (attached != null && !namespace.id().equals(attached)) {
             namespace.close();
@@ -156,8 +156,9 @@ public final class VethPlug implements Plug {
             throw new IOException("the interface of " + container.name() + " is gone already");
         }
         inside.linkSet(link.index(), LinkSettings.NONE.withUp(true));
-        inside.addressAdd(address(link, container.address()));
-        inside.addressAdd(address(link, ipv6));
+        inside.addressAdd(
+                LocalSubnet.address(link.index(), container.address(), network.getFirst()));
+        inside.addressAdd(LocalSubnet.address(link.index(), ipv6, network.getLast()));
         List<IpPrefix> destinations = new ArrayList<>(network);
         destinations.add(RESOLVER);
         if (!hasDefaultRoute(inside)) {
@@ -166,6 +167,7 @@ public final class VethPlug implements Plug {
         for (IpPrefix each : destinations) {
             inside.routeReplace(byGateway(each, link));
         }
+        inside.routeReplace(LocalSubnet.onLink(link.index(), network.getFirst()));
     }
 
     /// Whether the container has a default route, IPv4 or IPv6. If so it keeps it, for both
@@ -179,10 +181,6 @@ public final class VethPlug implements Plug {
             }
         }
         return false;
-    }
-
-    private static AssignedAddress address(Link link, IpAddress address) {
-        return AssignedAddress.bare(link.index(), address, address.bits());
     }
 
     private static Route byGateway(IpPrefix destination, Link link) {

@@ -85,7 +85,8 @@ public final class DockerEngine implements AutoCloseable {
                 new DockerPlugin(
                         attachments,
                         cluster,
-                        new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT));
+                        new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT),
+                        background);
     }
 
     /// Serves Docker where a user had enabled that.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,17 +13,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.container.Container;
+import warren.agent.firewall.PublishedPortRules;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.reconcile.Attachments;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
+import warren.control.text.UserText;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -44,14 +48,26 @@ final class DockerPlugin {
     /// The address space of our pools.
     private static final String SPACE = "warren";
 
+    private static final int TCP = 6;
+    private static final int UDP = 17;
+
     private final Attachments attachments;
     private final ClusterDescriptor cluster;
     private final LeaseMatcher leases;
+    private final Executor background;
+
+    /// The sandboxes that are not complete yet, by their endpoint's key.
+    private final Map<String, DockerSandbox> starting = new ConcurrentHashMap<>();
 
     /// Endpoints with IPv6 disabled. Docker says so in CreateEndpoint, but not in Join.
     private final Set<String> ipv4Only = ConcurrentHashMap.newKeySet();
 
-    DockerPlugin(Attachments attachments, ClusterDescriptor cluster, LeaseMatcher leases) {
+    DockerPlugin(
+            Attachments attachments,
+            ClusterDescriptor cluster,
+            LeaseMatcher leases,
+            Executor background) {
+        this.background = background;
         this.leases = leases;
         this.attachments = attachments;
         this.cluster = cluster;
@@ -80,7 +96,8 @@ final class DockerPlugin {
     }
 
     /// Network drivers say `Err`, IPAM drivers `Error`.
-    private static String refusal(String method, String reason) {
+    private static String refusal(String method, String fullReason) {
+        String reason = UserText.shorten(fullReason);
         LOG.log(Level.WARNING, "Docker request rejected call={0} reason={1}", method, reason);
         return JsonMapper.shared().writeValueAsString(Map.of("Err", reason, "Error", reason));
     }
@@ -105,7 +122,7 @@ final class DockerPlugin {
                 ipv4Only.remove(endpoint(request));
                 yield leave(request);
             }
-            case "NetworkDriver.EndpointOperInfo" -> "{\"Value\":{}}";
+            case "NetworkDriver.EndpointOperInfo" -> endpointInfo(request);
             default -> "{}"; // nothing to do, as for DeleteNetwork
         };
     }
@@ -255,6 +272,7 @@ final class DockerPlugin {
         List<IpPrefix> ipv4 = ownPrefixes(network);
         List<IpPrefix> ipv6 =
                 ipv4.stream().map(it -> NodeAddress.container(cluster.id(), it)).toList();
+        complete(container, network, publishedPorts(request.path("Options")));
         return """
         {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s%s]}"""
                 .formatted(
@@ -263,6 +281,54 @@ final class DockerPlugin {
                         ipv4Only.contains(endpoint(request))
                                 ? ""
                                 : "," + routes(gateways.getLast(), ipv6));
+    }
+
+    private void complete(
+            Container container, ContainerNetwork network, Set<PublishedPortRules.Port> ports) {
+        IpAddress address = container.address();
+        DockerSandbox sandbox =
+                new DockerSandbox(
+                        container,
+                        NodeAddress.container(cluster.id(), address),
+                        network.prefixes(cluster.id()),
+                        ownPrefixes(network),
+                        ports.isEmpty()
+                                ? null
+                                : new PublishedPortRules(
+                                        address, cluster.network().prefix(), ports));
+        if (sandbox.advance() || starting.putIfAbsent(container.name(), sandbox) != null) {
+            return;
+        }
+        background.execute(
+                () -> {
+                    try {
+                        sandbox.poll();
+                    } finally {
+                        starting.remove(container.name(), sandbox);
+                    }
+                });
+    }
+
+    private static Set<PublishedPortRules.Port> publishedPorts(JsonNode options) {
+        Set<PublishedPortRules.Port> ports = new HashSet<>();
+        for (JsonNode binding : options.path("com.docker.network.portmap")) {
+            int protocol = binding.path("Proto").intValue(0);
+            int number = binding.path("Port").intValue(0);
+            if ((protocol == TCP || protocol == UDP) && number > 0 && number <= 0xffff) {
+                ports.add(new PublishedPortRules.Port(protocol, number));
+            }
+        }
+        return ports;
+    }
+
+    /// Docker 28 and later asks after it has configured the interface, and before it starts the
+    /// container's process.
+    private String endpointInfo(JsonNode request) {
+        DockerSandbox sandbox = starting.get(key(request.path("EndpointID").stringValue("")));
+        if (sandbox != null) {
+            boolean _ = sandbox.advance();
+        }
+        return "{\"Value\":{}}";
     }
 
     /// Leaves the isolated networks, the last quarter, out of the default one. Docker refuses to
@@ -292,6 +358,10 @@ final class DockerPlugin {
     }
 
     private String leave(JsonNode request) throws IOException {
+        DockerSandbox sandbox = starting.remove(endpoint(request));
+        if (sandbox != null) {
+            sandbox.cancel();
+        }
         attachments.unplug(endpoint(request));
         return "{}";
     }

@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.AssignedAddress;
 import warren.linux.route.Family;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
@@ -116,6 +118,34 @@ class VethPlugTest {
                 assertEquals("eth0", linkTo(within, "10.100.0.0/16"));
                 assertEquals("eth1", linkTo(within, "10.100.200.0/24"));
                 assertEquals(separateFirst ? "eth1" : "eth0", linkTo(within, "0.0.0.0/0"));
+            }
+        }
+    }
+
+    @Test
+    void eachNetworkIsALocalSubnetWhoseTrafficUsesTheGateway() throws IOException {
+        try (var host = NetworkNamespace.createUnnamed();
+                var inside = NetworkNamespace.createUnnamed();
+                var plug = host.run(VethPlug::open);
+                var within = Rtnetlink.open(inside)) {
+            plugTwo(plug, inside, false);
+            List<String> subnets = within.addresses().stream().map(AssignedAddress::cidr).toList();
+            assertTrue(
+                    subnets.containsAll(
+                            List.of(
+                                    "10.100.0.2/16",
+                                    "fd22::2/96",
+                                    "10.100.200.2/24",
+                                    "fd22::c802/120")),
+                    subnets.toString());
+            for (String subnet : List.of("10.100.0.0/16", "10.100.200.0/24")) {
+                List<String> bestFirst =
+                        within.routes(RouteFilter.all(Family.INET)).stream()
+                                .filter(route -> route.destination().equals(IpPrefix.parse(subnet)))
+                                .sorted(Comparator.comparing(Route::priority))
+                                .map(route -> Objects.toString(route.gateway(), "on-link"))
+                                .toList();
+                assertEquals(List.of("169.254.1.1", "on-link"), bestFirst, subnet);
             }
         }
     }
