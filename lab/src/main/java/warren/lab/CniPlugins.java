@@ -7,6 +7,7 @@ public final class CniPlugins {
             """
             for place in /opt /usr/lib/cni /usr/libexec/cni /usr/local; do
               [ -d "$place" ] || continue
+              [ ! -d "/run/host$place" ] || continue
               mkdir -p "/run/host$place"
               mount --rbind "$place" "/run/host$place"
               mount -t tmpfs -o mode=0755 warren-lab "$place"
@@ -16,7 +17,7 @@ public final class CniPlugins {
 
     private CniPlugins() {}
 
-    /// Gives a machine its own, with the host's plugins in them. It may add others.
+    /// Gives a machine its own, with the host's plugins in them. It may add others. Idempotent.
     public static void own(Machine machine) {
         machine.sh(OWN);
     }

@@ -13,7 +13,11 @@ public final class Containerd {
             disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]
             """;
 
+    /// Not the default, where a Docker on the same machine would find it and use it.
+    private static final String ADDRESS = "--address=/run/containerd/lab.sock";
+
     private final Machine machine;
+    private final Running daemon;
 
     /// Starts it and awaits its answer.
     public Containerd(Machine machine) {
@@ -21,17 +25,28 @@ public final class Containerd {
         CniPlugins.own(machine);
         machine.sh("mkdir -p /run/rootfs/tmp");
         machine.write("/run/containerd.toml", CONFIGURATION);
-        Running daemon =
+        daemon =
                 machine.start(
                         machine.file("/run/containerd.log"),
                         "containerd",
                         "--config=/run/containerd.toml",
+                        ADDRESS,
                         "--root=/run/containerd/root");
-        daemon.await("it answers", Duration.ofMinutes(1), () -> ctr("version").exit() == 0);
+        daemon.await(
+                "it answers",
+                Duration.ofMinutes(1),
+                () ->
+                        daemon.output().contains("successfully booted")
+                                && ctr("version").exit() == 0);
+    }
+
+    /// Ends it as a crash does; its containers go on.
+    public void kill() {
+        daemon.signal("KILL");
     }
 
     public Command.Result ctr(String... arguments) {
-        List<String> line = new ArrayList<>(List.of("ctr"));
+        List<String> line = new ArrayList<>(List.of("ctr", ADDRESS));
         line.addAll(List.of(arguments));
         return machine.run(line.toArray(String[]::new));
     }
@@ -39,7 +54,8 @@ public final class Containerd {
     /// Starts a program of this machine in a container with a network by CNI, and waits until it
     /// runs. `ctr` takes the network back when the program ends.
     public Running run(String name, String... command) {
-        List<String> line = new ArrayList<>(List.of("ctr", "run", "--cni", "--rm", "--null-io"));
+        List<String> line =
+                new ArrayList<>(List.of("ctr", ADDRESS, "run", "--cni", "--rm", "--null-io"));
         line.addAll(List.of("--cgroup", "")); // the host's, in which something would be left
         for (String folder : List.of("/bin", "/lib", "/lib64", "/usr")) {
             line.addAll(

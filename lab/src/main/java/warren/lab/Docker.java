@@ -18,6 +18,7 @@ public final class Docker implements AutoCloseable {
     private final String group;
     private @Nullable Running daemon;
     private boolean hasEmptyImage;
+    private List<String> wrapper = List.of();
 
     public Docker(Machine machine) {
         this.machine = machine;
@@ -32,24 +33,36 @@ public final class Docker implements AutoCloseable {
         machine.sh("ln -s '%s/docker-compose' $DOCKER_CONFIG/cli-plugins".formatted(programs));
     }
 
+    /// From its next start on, no other program sees the daemon's mounts, as with the Docker snap.
+    public void usePrivateMounts() {
+        wrapper = List.of("unshare", "--mount", "--propagation=private");
+    }
+
     /// Starts it and awaits its answer.
     ///
     /// @param options of `dockerd`
     public void start(String... options) {
-        List<String> line =
-                new ArrayList<>(
-                        List.of(
-                                "dockerd",
-                                "--data-root=/run/docker/data",
-                                "--exec-root=/run/docker",
-                                "--storage-driver=vfs",
-                                "--userland-proxy=false",
-                                "--cgroup-parent=/" + group));
+        List<String> line = new ArrayList<>(wrapper);
+        line.addAll(
+                List.of(
+                        "dockerd",
+                        "--data-root=/run/docker/data",
+                        "--exec-root=/run/docker",
+                        "--storage-driver=vfs",
+                        "--userland-proxy=false",
+                        "--cgroup-parent=/" + group));
         line.addAll(List.of(options));
+        int logged = daemon == null ? 0 : daemon.output().length();
         Running dockerd =
                 machine.start(machine.file("/run/docker.log"), line.toArray(String[]::new));
         daemon = dockerd;
-        dockerd.await("it answers", Duration.ofMinutes(1), () -> docker("version").exit() == 0);
+        // The log first: starting clients in a loop costs more than starting the daemon.
+        dockerd.await(
+                "it answers",
+                Duration.ofMinutes(1),
+                () ->
+                        dockerd.output().indexOf("API listen on", logged) >= 0
+                                && docker("version").exit() == 0);
     }
 
     public void suspendDuring(Runnable work) {

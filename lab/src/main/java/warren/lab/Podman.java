@@ -30,7 +30,13 @@ public final class Podman implements AutoCloseable {
     }
 
     public Command.Result podman(String... arguments) {
-        List<String> line = new ArrayList<>(List.of("env", "CONTAINERS_CONF=/run/containers.conf"));
+        // Podman would read the configuration of a Docker on the same machine.
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "--unset=DOCKER_CONFIG",
+                                "CONTAINERS_CONF=/run/containers.conf"));
         line.addAll(List.of("podman", "--root=/run/podman/root", "--runroot=/run/podman/run"));
         line.addAll(List.of("--tmpdir=/run/podman/tmp", "--storage-driver=vfs"));
         line.addAll(List.of(arguments));

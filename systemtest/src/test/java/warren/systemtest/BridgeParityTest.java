@@ -10,34 +10,42 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
 import warren.lab.Docker;
 import warren.lab.DockerCluster;
 import warren.lab.UpstreamDns;
 
 /// Runs [ParityScenarios] across two Warren hosts, and on the bridges of a third host without
-/// Warren. Both must give the expected result.
+/// Warren. Both must give the expected result. [DockerDnsChecks] and [EngineChecks] share the
+/// cluster.
 ///
-/// `-Dwarren.scenario=REGEX` selects scenarios by name.
+/// `-Dwarren.scenario=REGEX` selects scenarios and DNS checks by name. The order puts tests last
+/// that remove containers or reconfigure a daemon; none depends on an earlier one.
 @Tag("root")
-@Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class BridgeParityTest {
-    @AutoClose
-    private final DockerCluster cluster = new DockerCluster(Dist.launcher(), "--live-restore");
+    private static final Pattern SELECTED =
+            Pattern.compile(System.getProperty("warren.scenario", ""));
+    private static final List<UpstreamDns> upstreams = new ArrayList<>();
 
-    @AutoClose private final Docker plain = new Docker(cluster.addHost("plain", 3));
-    private final List<UpstreamDns> upstreams = new ArrayList<>();
-    private final Deployment bridge = new Deployment(plain, plain, "--driver=bridge");
-    private final Deployment warren =
-            new Deployment(cluster.onA, cluster.onB, "--driver=warren --ipam-driver=warren");
+    @AutoClose private static DockerCluster cluster;
+    @AutoClose private static Docker plain;
+    @AutoClose private static Deployment bridge;
+    @AutoClose private static Deployment warren;
 
-    @BeforeEach
-    void startUpstreams() {
+    @BeforeAll
+    static void startHosts() {
+        cluster = new DockerCluster(Dist.launcher(), ParityScenarios.DOCKERD_OPTIONS);
+        plain = new Docker(cluster.addHost("plain", 3));
         upstreams.add(Upstreams.onGateway(cluster));
         upstreams.add(Upstreams.start(cluster.gateway, "fd09::9", Upstreams.EXTERNAL));
         upstreams.add(
@@ -48,27 +56,66 @@ final class BridgeParityTest {
         for (Docker host : List.of(plain, cluster.onA)) {
             upstreams.add(Upstreams.start(host.machine(), "127.0.0.53", Upstreams.EXTERNAL));
         }
+        plain.start(ParityScenarios.DOCKERD_OPTIONS);
+        bridge = Deployment.onBridges(plain, cluster.gateway);
+        warren = Deployment.onWarren(cluster);
+        bridge.createNetwork("warren");
+        Stream.of(bridge, warren).parallel().forEach(ParityScenarios::prepare);
     }
 
-    @AfterEach
-    void stopUpstreams() throws IOException {
+    @AfterAll
+    static void stopUpstreams() throws IOException {
         for (UpstreamDns upstream : upstreams) {
             upstream.close();
         }
     }
 
     @TestFactory
+    @Order(1)
     Stream<DynamicTest> warrenBehavesLikeABridge() {
-        plain.start("--live-restore");
-        bridge.createNetwork("warren");
-        Stream.of(bridge, warren).parallel().forEach(ParityScenarios::prepare);
-        Pattern selected = Pattern.compile(System.getProperty("warren.scenario", ""));
-        return ParityScenarios.all()
-                .filter(it -> selected.matcher(it.name()).find())
-                .map(it -> DynamicTest.dynamicTest(it.name(), () -> compare(it)));
+        return selected(ParityScenarios.core().map(BridgeParityTest::comparison));
     }
 
-    private void compare(ParityScenarios.Scenario scenario) {
+    @Test
+    @Order(2)
+    void containersOfAllEnginesReachAndResolveEachOther() {
+        new EngineChecks(cluster, warren).containersReachAndResolveEachOther();
+    }
+
+    @Test
+    @Order(2)
+    void anIsolatedContainerReachesOnlyDockersPublishedPortsOnItsNode() {
+        new EngineChecks(cluster, warren).anIsolatedContainerReachesOnlyDockersPublishedPorts();
+    }
+
+    @Test
+    @Order(3)
+    void theAgentNoticesThatContainersOfPodmanAndContainerdEnd() {
+        new EngineChecks(cluster, warren).theAgentNoticesThatContainersEnd();
+    }
+
+    @TestFactory
+    @Order(4)
+    Stream<DynamicTest> dnsDoesMoreThanOnABridge() {
+        return selected(new DockerDnsChecks(cluster, warren).all());
+    }
+
+    @TestFactory
+    @Order(5)
+    @Tag("long")
+    Stream<DynamicTest> warrenBehavesLikeABridgeUnderLoadAndWithOtherSettings() {
+        return selected(ParityScenarios.extended().map(BridgeParityTest::comparison));
+    }
+
+    private static Stream<DynamicTest> selected(Stream<DynamicTest> tests) {
+        return tests.filter(it -> SELECTED.matcher(it.getDisplayName()).find());
+    }
+
+    private static DynamicTest comparison(ParityScenarios.Scenario scenario) {
+        return DynamicTest.dynamicTest(scenario.name(), () -> compare(scenario));
+    }
+
+    private static void compare(ParityScenarios.Scenario scenario) {
         var onBridge = CompletableFuture.supplyAsync(() -> run(scenario, bridge));
         assertAll(
                 scenario.name(),

@@ -3,6 +3,7 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,14 @@ import java.util.stream.Stream;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Docker;
+import warren.lab.DockerCluster;
+import warren.lab.Machine;
+import warren.lab.WarrenNode;
 
-/// Containers for DNS tests. Clients run on the near host and servers on the far host; on a bridge,
+/// Containers for parity and DNS tests. Clients run on the near host and servers on the far host;
+/// on a bridge,
 /// these are the same. Options are separated by spaces.
-final class Deployment {
+final class Deployment implements AutoCloseable {
     /// An IPv4-only web server. `/hostname` identifies the container.
     static final String[] HTTPD = {"busybox", "httpd", "-f", "-p", "0.0.0.0:80", "-h", "/etc"};
 
@@ -22,13 +27,88 @@ final class Deployment {
 
     final Docker near;
     final Docker far;
+
+    /// A machine on the LAN without containers.
+    final Machine outside;
+
+    /// The nodes on the near and the far host; none on a bridge.
+    private final List<WarrenNode> nodes;
+
     private final String driverOptions;
+    private final Map<String, String> pids = new HashMap<>();
+    private final List<Engines> engines = new ArrayList<>();
     private final Map<String, String> containersByAddress = new HashMap<>();
 
     Deployment(Docker near, Docker far, String driverOptions) {
+        this(near, far, driverOptions, null, List.of());
+    }
+
+    private Deployment(
+            Docker near,
+            Docker far,
+            String driverOptions,
+            Machine outside,
+            List<WarrenNode> nodes) {
+        this.driverOptions = driverOptions;
         this.near = near;
         this.far = far;
-        this.driverOptions = driverOptions;
+        this.outside = outside;
+        this.nodes = nodes;
+    }
+
+    static Deployment onBridges(Docker host, Machine outside) {
+        return new Deployment(host, host, "--driver=bridge", outside, List.of());
+    }
+
+    static Deployment onWarren(DockerCluster cluster) {
+        return new Deployment(
+                cluster.onA,
+                cluster.onB,
+                "--driver=warren --ipam-driver=warren",
+                cluster.gateway,
+                List.of(cluster.a, cluster.b));
+    }
+
+    /// The machine's IPv4 address on the LAN.
+    static String addressOf(Machine machine) {
+        return Manual.find("inet ([0-9.]+)", machine.sh("ip -4 address show eth0")).getFirst();
+    }
+
+    /// Runs a command in the namespaces of a container's process. This costs a small fraction of an
+    /// engine's `exec`.
+    static Command.Result inContainer(Machine machine, String pid, String... command) {
+        Stream<String> enter =
+                Stream.of("nsenter", "--target=" + pid, "--mount", "--net", "--uts", "--pid");
+        return machine.run(Stream.concat(enter, Stream.of(command)).toArray(String[]::new));
+    }
+
+    /// Runs a script in a container that [#start] started on the near host. It must succeed.
+    String sh(String container, String script) {
+        return inContainer(near.machine(), pid(container), "sh", "-ec", script)
+                .orFail()
+                .out()
+                .strip();
+    }
+
+    String pid(String container) {
+        return pids.get(container);
+    }
+
+    /// The containers of all engines, for each host. The first call starts them.
+    List<Engines> engines() {
+        if (engines.isEmpty() && nodes.isEmpty()) {
+            engines.add(new Engines(near, null));
+        }
+        for (int i = engines.size(); i < nodes.size(); i++) {
+            WarrenNode node = nodes.get(i);
+            engines.add(
+                    new Engines(i == 0 ? near : far, () -> node.warren("cni", "enable").orFail()));
+        }
+        return engines;
+    }
+
+    List<Engines.Server> engineServers() {
+        return engines().stream().flatMap(host -> host.servers.stream()).toList();
     }
 
     void createNetwork(String arguments) {
@@ -43,7 +123,10 @@ final class Deployment {
 
     void recordAddresses(Docker host, String name) {
         String addresses =
-                host.inspect(name, "{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}");
+                host.inspect(
+                        name,
+                        "{{.State.Pid}} {{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}");
+        pids.put(name, addresses.split(" ", 2)[0]);
         IPV4.matcher(addresses).results().forEach(it -> containersByAddress.put(it.group(), name));
     }
 
@@ -61,7 +144,7 @@ final class Deployment {
     /// The sorted records, `NODATA` or the error code. If UDP and TCP disagree, it returns both.
     String dig(String client, String query) {
         String script = "dig +noall +comments +answer +tries=1 +time=20 %1$s +notcp %1$s +tcp";
-        String[] replies = near.sh(client, script.formatted(query)).split("status: ", -1);
+        String[] replies = sh(client, script.formatted(query)).split("status: ", -1);
         assertEquals(3, replies.length, String.join("", replies));
         String udp = summarize(replies[1]);
         String tcp = summarize(replies[2]);
@@ -94,5 +177,10 @@ final class Deployment {
                 near.runAttached(
                         List.of(options.split(" ")), ("getent ahosts " + names).split(" "));
         return String.join(" ", Manual.find("(\\S+) +STREAM", result.out())) + result.err();
+    }
+
+    @Override
+    public void close() {
+        engines.forEach(Engines::close);
     }
 }

@@ -4,9 +4,13 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -19,10 +23,12 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Docker;
 import warren.lab.Lan;
+import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
 /// The driver and the event stream on one node, with a real Docker on a non-default socket.
-/// The host has IPv6 disabled.
+/// The host has IPv6 disabled. Docker has its own mount namespace, like the snap, and the agent has
+/// only the capabilities and the view of `/proc` that its systemd unit gives it.
 @Tag("root")
 final class DockerDriverTest {
     private static final String HOST = "unix:///run/other.sock";
@@ -34,15 +40,35 @@ final class DockerDriverTest {
     private static WarrenNode node;
 
     @BeforeAll
-    static void startNode() {
+    static void startNode() throws IOException {
         lan = new Lan();
-        node = Dist.node(lan, "a", 1);
+        node = confinedNode(lan.machine("a", 1));
         node.machine().export("DOCKER_HOST", HOST);
         sh("sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1");
         docker = new Docker(node.machine());
+        docker.usePrivateMounts();
         docker.start("--host=" + HOST);
         node.init();
         node.warren("docker", "enable").orFail();
+    }
+
+    private static WarrenNode confinedNode(Machine machine) throws IOException {
+        String unit = Files.readString(Path.of("../packaging/systemd/warren.service"));
+        String capabilities =
+                Manual.find("CapabilityBoundingSet=(.*)", unit)
+                        .getFirst()
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll(" ?cap_", ",+");
+        machine.write(
+                "/run/confined",
+                """
+                #!/bin/sh
+                exec unshare --mount --propagation=slave sh -ec 'mount -t proc -o hidepid=2 proc /proc; exec "$@"' - \\
+                    setpriv --no-new-privs --bounding-set=-all%s '%s' "$@"
+                """
+                        .formatted(capabilities, Dist.launcher()));
+        machine.sh("chmod +x /run/confined");
+        return new WarrenNode(machine, "/run/confined");
     }
 
     @AfterEach
@@ -84,6 +110,25 @@ final class DockerDriverTest {
 
     private static void assertReaches(String from, String to) {
         docker.exec(from, "ping", "-c1", "-w20", address(to)).orFail();
+    }
+
+    @Test
+    void theAgentReachesNamespacesThatOnlyDockerHasMounted() {
+        run("hidden", "--network=warren");
+        String key = docker.inspect("hidden", "{{.NetworkSettings.SandboxKey}}");
+        assertEquals("tmpfs", sh("stat --file-system --format=%T " + key));
+        String found = docker.sh("hidden", "getent ahostsv4 hidden.warren.internal");
+        assertTrue(found.startsWith(address("hidden") + " "), found);
+        assertTrue(docker.sh("hidden", "ip route show scope link").contains("10.100.0.0/17"));
+
+        sh("ip link set eth0 mtu 1400; ip route add default via 10.9.0.9");
+        try {
+            Await.until(
+                    "the container's MTU follows the underlay's",
+                    () -> docker.sh("hidden", "cat /sys/class/net/eth0/mtu").equals("1320"));
+        } finally {
+            sh("ip route del default; ip link set eth0 mtu 1500");
+        }
     }
 
     @Test

@@ -17,6 +17,10 @@ final class ParityScenarios {
     static final String OTHER_RESOLVER = "10.9.0.10";
     static final String OTHER_ANSWER = "192.0.2.10";
 
+    /// The userland proxy is Docker's default. It serves a published port to containers on the
+    /// host.
+    static final String[] DOCKERD_OPTIONS = {"--live-restore", "--userland-proxy=true"};
+
     private static final String EXTERNAL = Upstreams.EXTERNAL;
     private static final String WARREN = "--network=warren";
     private static final String COUNT_ADDRESSES = " | grep STREAM | cut -d ' ' -f 1 | uniq -c";
@@ -32,7 +36,7 @@ final class ParityScenarios {
         d.createNetwork("--subnet=10.100.202.0/24 --internal vault");
         d.near.machine().sh("docker network create app_default");
         d.start(d.near, "client", WARREN + " --network-alias=pool --link=db:linked");
-        d.start(d.near, "blue-client", "--network=blue");
+        d.start(d.near, "blue-client", "--network=blue --hostname=blue-client --publish=8004:80");
         d.start(d.near, "outsider", "--network=app_default");
         d.start(
                 d.far,
@@ -44,16 +48,26 @@ final class ParityScenarios {
         d.start(d.far, "vault-db", "--network=vault --network-alias=db");
     }
 
-    static Stream<Scenario> all() {
-        return Stream.of(
-                        names(),
-                        scopes(),
-                        load(),
-                        newContainers(),
-                        changes(),
-                        applications(),
-                        hostSettings())
+    /// The scenarios of every test run.
+    static Stream<Scenario> core() {
+        return Stream.of(names(), scopes(), changes(), commonSetups(), AddressScenarios.all())
                 .flatMap(List::stream);
+    }
+
+    /// The expensive ones.
+    static Stream<Scenario> extended() {
+        return Stream.of(load(), newContainers(), applications(), hostSettings())
+                .flatMap(List::stream);
+    }
+
+    private static List<Scenario> commonSetups() {
+        return List.of(
+                script("client", "busybox wget -qO- db/hostname", "broker1"),
+                firstLookup(WARREN, "db www.example", "<db> " + EXTERNAL),
+                new Scenario(
+                        "networks: [default, warren]",
+                        "<db> <outsider> " + EXTERNAL,
+                        ParityScenarios::twoNetworks));
     }
 
     private static List<Scenario> names() {
@@ -107,7 +121,6 @@ final class ParityScenarios {
 
     private static List<Scenario> newContainers() {
         return List.of(
-                firstLookup(WARREN, "db www.example", "<db> " + EXTERNAL),
                 firstLookup("--network=vault", "db", "<vault-db>"),
                 firstLookup("--network=bridge", "db nas", EXTERNAL),
                 firstLookup(
@@ -118,11 +131,7 @@ final class ParityScenarios {
                         WARREN + " --dns=" + OTHER_RESOLVER,
                         "db www.example",
                         "<db> " + OTHER_ANSWER),
-                firstLookup(WARREN + " --sysctl=net.ipv6.conf.all.disable_ipv6=1", "db", "<db>"),
-                new Scenario(
-                        "networks: [default, warren]",
-                        "<db> <outsider> " + EXTERNAL,
-                        ParityScenarios::twoNetworks));
+                firstLookup(WARREN + " --sysctl=net.ipv6.conf.all.disable_ipv6=1", "db", "<db>"));
     }
 
     private static String twoNetworks(Deployment d) {
@@ -189,7 +198,6 @@ final class ParityScenarios {
 
     private static List<Scenario> applications() {
         return List.of(
-                script("client", "busybox wget -qO- db/hostname", "broker1"),
                 new Scenario(
                         "Redis replica of an IPv4-only primary",
                         "ip=<replica>",
@@ -240,9 +248,20 @@ final class ParityScenarios {
                 resolvConf("a Latin-1 comment", "# r\\351seau\\nnameserver 10.9.0.9"),
                 resolvConf("a loopback resolver", "nameserver 127.0.0.53"),
                 daemon("{}", "--dns=" + OTHER_RESOLVER),
-                daemon(
-                        "{\"dns\": [\"" + OTHER_RESOLVER + "\"]}",
-                        "--pidfile=/run/snap-docker.pid"));
+                daemon("{\"dns\": [\"" + OTHER_RESOLVER + "\"]}", "--pidfile=/run/snap-docker.pid"),
+                new Scenario(
+                        "docker network connect after a live restore",
+                        "<green-db>",
+                        ParityScenarios::connectAfterLiveRestore));
+    }
+
+    /// Docker must recognise the existing interfaces, or it gives the new one a name in use.
+    private static String connectAfterLiveRestore(Deployment d) {
+        d.start(d.near, "restored", WARREN);
+        d.near.stop();
+        d.near.start("--live-restore");
+        d.near.docker("network", "connect", "green", "restored").orFail();
+        return d.dig("restored", "green-db");
     }
 
     private static Scenario resolvConf(String name, String printfFormat) {
@@ -288,7 +307,7 @@ final class ParityScenarios {
     }
 
     private static Scenario script(String client, String script, String expected) {
-        return new Scenario(client + ": " + script, expected, d -> d.near.sh(client, script));
+        return new Scenario(client + ": " + script, expected, d -> d.sh(client, script));
     }
 
     private static Scenario firstLookup(String options, String names, String expected) {

@@ -4,6 +4,7 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,55 +16,69 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import warren.lab.DnsProbe;
 import warren.lab.Docker;
 import warren.lab.DockerCluster;
-import warren.lab.UpstreamDns;
 import warren.lab.WarrenNode;
 import warren.linux.namespace.NetworkNamespace;
 
-/// DNS behavior that a Docker bridge does not have; [BridgeParityTest] covers the rest. `client`
+/// DNS behavior that a Docker bridge does not have; [ParityScenarios] covers the rest. `client`
 /// runs on a. `web` has the replicas `a1` and `a2` on a, and `b1` and `b2` on b.
-@Tag("root")
-final class DockerDnsTest {
+record DockerDnsChecks(DockerCluster cluster, Deployment deployment) {
     private static final String ALL_REPLICAS = "<a1> <a2> <b1> <b2>";
 
-    @AutoClose private static DockerCluster cluster;
-    @AutoClose private static UpstreamDns upstream;
-    private static Deployment deployment;
+    Stream<DynamicTest> all() {
+        startReplicas();
+        return Stream.of(
+                dynamicTest(
+                        "the qualified name has both address families",
+                        this::theQualifiedNameHasBothAddressFamilies),
+                dynamicTest("the link-local resolver answers", this::theLinkLocalResolverAnswers),
+                dynamicTest(
+                        "requests spread over the replicas on all hosts",
+                        this::requestsSpreadOverTheReplicasOnAllHosts),
+                dynamicTest(
+                        "unhealthy replicas are left out",
+                        this::unhealthyReplicasAreLeftOutWhileAHealthyOneExists),
+                dynamicTest(
+                        "names resolve while the agent is stopped",
+                        () -> externalAndSameHostNamesResolveWhileTheAgentIsDown("TERM")),
+                dynamicTest(
+                        "names resolve after the agent is killed",
+                        () -> externalAndSameHostNamesResolveWhileTheAgentIsDown("KILL")),
+                dynamicTest(
+                        "restarting the client's agent never denies a name",
+                        () -> assertNeverDeniedDuringRestart(cluster.a, "TERM")),
+                dynamicTest(
+                        "killing the client's agent never denies a name",
+                        () -> assertNeverDeniedDuringRestart(cluster.a, "KILL")),
+                dynamicTest(
+                        "killing the server's agent never denies a name",
+                        () -> assertNeverDeniedDuringRestart(cluster.b, "KILL")));
+    }
 
-    @BeforeAll
-    static void startContainers() {
-        cluster = new DockerCluster(Dist.launcher());
-        upstream = Upstreams.onGateway(cluster);
-        deployment = new Deployment(cluster.onA, cluster.onB, "");
-        deployment.start(cluster.onA, "client", "--network=warren");
+    private void startReplicas() {
         for (String name : List.of("a1", "a2", "b1", "b2")) {
             deployment.start(
                     hostOf(name), name, "--network=warren --network-alias=web --hostname=" + name);
         }
     }
 
-    private static Docker hostOf(String container) {
+    private Docker hostOf(String container) {
         return container.startsWith("a") ? cluster.onA : cluster.onB;
     }
 
-    private static String dig(String query) {
+    private String dig(String query) {
         return deployment.dig("client", query);
     }
 
-    private static void awaitAnswer(String query, String expected) {
+    private void awaitAnswer(String query, String expected) {
         deployment.awaitAnswer("client", query, expected);
     }
 
-    @Test
-    void theQualifiedNameHasBothAddressFamilies() {
+    private void theQualifiedNameHasBothAddressFamilies() {
         String ipv6 =
                 cluster.onB.inspect("b1", "{{.NetworkSettings.Networks.warren.GlobalIPv6Address}}");
         assertEquals("<b1>", dig("b1.warren.internal"));
@@ -71,8 +86,7 @@ final class DockerDnsTest {
                 InetAddress.ofLiteral(ipv6), InetAddress.ofLiteral(dig("b1.warren.internal AAAA")));
     }
 
-    @Test
-    void theLinkLocalResolverAnswers() {
+    private void theLinkLocalResolverAnswers() {
         assertEquals("<b1>", dig("b1 @169.254.1.1"));
         assertEquals(Upstreams.EXTERNAL, dig("www.example @169.254.1.1"));
         String found =
@@ -81,10 +95,9 @@ final class DockerDnsTest {
     }
 
     /// Counts real requests, because glibc sorts the addresses in an answer (RFC 3484).
-    @Test
-    void requestsSpreadOverTheReplicasOnAllHosts() {
+    private void requestsSpreadOverTheReplicasOnAllHosts() {
         String replies =
-                cluster.onA.sh(
+                deployment.sh(
                         "client", "for i in $(seq 200); do busybox wget -qO- web/hostname; done");
         Map<String, Integer> requests = new TreeMap<>();
         replies.lines().forEach(replica -> requests.merge(replica, 1, Integer::sum));
@@ -94,8 +107,7 @@ final class DockerDnsTest {
         assertTrue(Collections.min(requests.values()) >= 19, requests.toString());
     }
 
-    @Test
-    void unhealthyReplicasAreLeftOutWhileAHealthyOneExists() {
+    private void unhealthyReplicasAreLeftOutWhileAHealthyOneExists() {
         List<String> options =
                 List.of(
                         "--network=warren",
@@ -122,13 +134,11 @@ final class DockerDnsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"TERM", "KILL"})
-    void externalAndSameHostNamesResolveWhileTheAgentIsDown(String signal) {
+    private void externalAndSameHostNamesResolveWhileTheAgentIsDown(String signal) {
         cluster.a.stopAgent(signal);
         try {
             // After a crash the first datagram is refused (docs/dns.md), and glibc retries at once.
-            String first = cluster.onA.sh("client", "getent ahostsv4 www.example");
+            String first = deployment.sh("client", "getent ahostsv4 www.example");
             assertTrue(first.startsWith(Upstreams.EXTERNAL + " "), first);
             assertEquals(Upstreams.EXTERNAL, dig("www.example"));
             assertEquals("<a1>", dig("a1"));
@@ -138,19 +148,7 @@ final class DockerDnsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"TERM", "KILL"})
-    void restartingTheClientsAgentNeverDeniesAName(String signal) throws IOException {
-        assertNeverDeniedDuringRestart(cluster.a, signal);
-    }
-
-    @Test
-    void restartingTheServersAgentNeverDeniesAName() throws IOException {
-        assertNeverDeniedDuringRestart(cluster.b, "KILL");
-    }
-
-    private static void assertNeverDeniedDuringRestart(WarrenNode node, String signal)
-            throws IOException {
+    private void assertNeverDeniedDuringRestart(WarrenNode node, String signal) throws IOException {
         Map<DnsProbe.Outcome, Integer> outcomes = new TreeMap<>();
         try (NetworkNamespace client = NetworkNamespace.open(cluster.onA.namespace("client"))) {
             var restart =

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import java.util.ArrayList;
+import java.util.List;
+import warren.lab.Await;
+import warren.lab.Containerd;
+import warren.lab.Docker;
+import warren.lab.Machine;
+import warren.lab.Podman;
+import warren.lab.Running;
+
+/// One container each of Docker, Podman and containerd on one host. Each runs an [EchoServer] that
+/// answers with the engine's name on port 80, which is published.
+final class Engines implements AutoCloseable {
+    /// `ctr` has no option for ports. It uses the first network configuration.
+    private static final String CONTAINERD_NETWORK =
+            """
+            {"cniVersion": "1.0.0", "name": "published", "plugins": [%s, {"type": "portmap", "runtimeConfig":
+              {"portMappings": [{"hostPort": 8003, "containerPort": 80, "protocol": "tcp"},
+                                {"hostPort": 8003, "containerPort": 80, "protocol": "udp"}]}}]}
+            """;
+
+    private static final String BRIDGE_PLUGINS =
+            """
+            {"type": "bridge", "isDefaultGateway": true, "ipMasq": true, "hairpinMode": true,
+             "ipam": {"type": "host-local", "subnet": "10.77.0.0/24"}}, {"type": "firewall"}
+            """;
+
+    /// @param pid of its first process, on the machine
+    /// @param published the host's `ADDRESS:PORT` for it
+    record Server(String engine, String name, Machine machine, String pid, String published) {
+        String run(String... command) {
+            return Deployment.inContainer(machine, pid, command).orFail().out().strip();
+        }
+
+        /// IPv4 first.
+        List<String> addresses() {
+            return Manual.find(
+                    "inet6? ([0-9a-f.:]+)",
+                    run("ip", "-o", "address", "show", "eth0", "scope", "global"));
+        }
+    }
+
+    final Podman podman;
+    final Containerd containerd;
+    final Running ctr;
+    final List<Server> servers = new ArrayList<>();
+    private final Machine machine;
+
+    /// @param enableWarren enables Warren's CNI plugin; null for the engines' own bridges
+    Engines(Docker docker, Runnable enableWarren) {
+        machine = docker.machine();
+        podman = new Podman(machine);
+        containerd = new Containerd(machine);
+        boolean onBridges = enableWarren == null;
+        if (onBridges) {
+            machine.sh("mkdir -p /etc/cni/net.d /opt/cni; ln -s /usr/lib/cni /opt/cni/bin");
+        } else {
+            enableWarren.run();
+        }
+
+        docker.run(name("docker"), options("warren", 8001), server("docker"));
+        add("docker", docker.inspect(name("docker"), "{{.State.Pid}}"), 8001);
+
+        podman.run(
+                name("podman"), options(onBridges ? "podman" : "warren", 8002), server("podman"));
+        add(
+                "podman",
+                podman.podman("inspect", "--format={{.State.Pid}}", name("podman")).orFail().out(),
+                8002);
+
+        String file = "/etc/cni/net.d/00-published.conflist";
+        machine.write(
+                file,
+                CONTAINERD_NETWORK.formatted(
+                        onBridges ? BRIDGE_PLUGINS : "{\"type\": \"warren\"}"));
+        ctr = containerd.run(name("containerd"), server("containerd"));
+        machine.sh("rm " + file);
+        add(
+                "containerd",
+                Manual.find("(\\d+) +RUNNING", containerd.ctr("task", "list").out()).getFirst(),
+                8003);
+    }
+
+    Server get(String engine) {
+        return servers.stream().filter(it -> it.engine.equals(engine)).findFirst().orElseThrow();
+    }
+
+    private String name(String engine) {
+        return engine + "-" + machine.name();
+    }
+
+    /// With an explicit address, or an older docker-proxy answers UDP from another one.
+    private List<String> options(String network, int port) {
+        String publish = "--publish=" + Deployment.addressOf(machine) + ":" + port + ":80";
+        return List.of("--network=" + network, publish, publish + "/udp");
+    }
+
+    private static String[] server(String engine) {
+        return EchoServer.server(engine, "0.0.0.0:80");
+    }
+
+    private void add(String engine, String pid, int port) {
+        Server server =
+                new Server(
+                        engine,
+                        name(engine),
+                        machine,
+                        pid.strip(),
+                        Deployment.addressOf(machine) + ":" + port);
+        Await.until(server.name + " listens", () -> server.run("ss", "-Hltn").contains(":80 "));
+        servers.add(server);
+    }
+
+    /// Also closes the machine.
+    @Override
+    public void close() {
+        podman.close();
+    }
+}
