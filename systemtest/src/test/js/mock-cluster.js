@@ -12,12 +12,16 @@ Object.assign(peers.at(-1), { name: `z${MARKUP}`, state: 'dead' });
 const OLD_AGENT = '2';
 const paths = { 0: 'direct', 1: 'vxlan', 3: `relayed by ${MARKUP}` };
 const asked = new Set();
+const steps = [
+  { node: MARKUP, state: 'good', text: MARKUP },
+  { node: 'n2', state: 'bad', text: "this host's firewall drops packets" },
+];
 const api = {
   node: () => node,
   peers: () => peers,
   status: () => ({ node, findings: [] }),
   containers: () => [{ name: `redis${MARKUP}`, node: 'n500', nodeId: '500', network: MARKUP, address: '', state: MARKUP }],
-  why: (query) => ({ good: true, verdict: `${query} ${MARKUP}`, steps: [{ node: MARKUP, state: 'good', text: MARKUP }] }),
+  why: (query) => ({ good: true, verdict: `${query} ${MARKUP} from this node`, steps }),
   matrix(query) {
     query.forEach((id) => asked.add(id));
     const cells = query.getAll('column').map((id) => ({ id, path: paths[id] ?? 'none', down: id === '999' }));
@@ -38,6 +42,11 @@ async function worksByKeyboard(page) {
   for (const key of ['/', 'Tab', 'ArrowDown', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
   assert.match(await page.innerText('.verdict'), /^from=1&to=2 /);
   assert.match(await page.getAttribute(':focus', 'title'), /^n1 to n2/);
+}
+
+async function listsFailuresFirstAndNamesTheirNode(page) {
+  assert.match(await page.innerText('.verdict'), / from n1$/);
+  assert.match(await page.innerText('#why li'), /n2's firewall drops packets/);
 }
 
 async function keepsMarkupAsText(page) {
@@ -84,6 +93,7 @@ await withPage(async (page) => {
   assert.match(response.headers()['content-security-policy'], /^default-src 'none'/);
   await showsOnePageWithProblemsFirst(page);
   await worksByKeyboard(page);
+  await listsFailuresFirstAndNamesTheirNode(page);
   await keepsMarkupAsText(page);
   await pagesAndSearches(page);
   await followsTheColourScheme(page);

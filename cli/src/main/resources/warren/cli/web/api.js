@@ -11,7 +11,7 @@
  * @typedef {{id: string, path: string, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
  * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
- * @typedef {{good: boolean, verdict: string, steps: Step[]}} Explanation
+ * @typedef {{good: boolean, verdict: string, steps: Step[], findings?: Finding[]}} Explanation
  * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], matrix: Row[], why: Explanation}} Routes
  */
 

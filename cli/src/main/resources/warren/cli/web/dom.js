@@ -23,6 +23,12 @@ export function element(tag, attributes = {}, ...children) {
 export const prose = (message) => message.split('`').map((part, i) => (i % 2 ? element('code', {}, part) : part));
 
 /**
+ * An agent calls its own machine "this node" or "this host", but the page shows the messages of many agents.
+ * @type {(message: string, author?: ?string) => string}
+ */
+export const naming = (message, author) => (author ? message.replace(/\bthis (node|host)\b/g, () => author) : message);
+
+/**
  * Changes only what differs, so that a refresh keeps the focus and the text selection.
  * @param {Element} parent
  * @param {(Node | string)[]} children

@@ -2,7 +2,7 @@
 // The list of problems.
 /** @import {Finding, Member} from './api.js' */
 /** @import {Cluster} from './cluster.js' */
-import { byId, element, prose, update } from './dom.js';
+import { byId, element, naming, prose, update } from './dom.js';
 
 /**
  * Other nodes' findings, and broken paths that the local node cannot see.
@@ -25,8 +25,8 @@ function remoteFindings(cluster, members) {
 function item({ code, node, cause, remedy, command }) {
   return element('li', { class: 'down' },
     element('code', { class: 'code' }, code),
-    element('strong', {}, `✕ On ${node}: `, ...prose(cause)),
-    element('p', {}, ...prose(remedy)),
+    element('strong', {}, `✕ On ${node}: `, ...prose(naming(cause, node))),
+    element('p', {}, ...prose(naming(remedy, node))),
     command ? element('p', {}, element('code', {}, command)) : '');
 }
 
