@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 import warren.agent.config.AgentConfig;
 import warren.agent.node.Agents.Agent;
 import warren.agent.store.NodeFiles;
@@ -214,6 +217,40 @@ class LostStateTest {
         Files.copy(foreign.file("secrets"), a.file("secrets"), StandardCopyOption.REPLACE_EXISTING);
         a.restart();
         assertTrue(problem("secrets").cause().endsWith("another cluster"), problems());
+    }
+
+    /// Calls the driver directly, so the marker is missing from the start.
+    @Test
+    void aDockerContainerSurvivesAndALostMarkerIsReported() throws IOException {
+        String request = "{\"PoolID\":\"10.100.0.0/16\",\"Address\":\"10.100.0.5\"}";
+        String assigned =
+                JsonMapper.shared()
+                        .readTree(docker("IpamDriver.RequestAddress", request))
+                        .path("Address")
+                        .stringValue();
+        docker(
+                "NetworkDriver.CreateEndpoint",
+                "{\"EndpointID\":\"e\",\"Interface\":{\"Address\":\"%s\"}}".formatted(assigned));
+        docker(
+                "NetworkDriver.Join",
+                "{\"EndpointID\":\"e\",\"SandboxKey\":\"%s\"}"
+                        .formatted(directory.resolve("sandbox")));
+        a.daemon().close();
+        Files.delete(a.file("addresses"));
+        Files.delete(a.file("containers.json"));
+        a.restart();
+        agents.pass(Duration.ofSeconds(10));
+
+        assertNotNull(
+                agents.network().route(b.host(), b.container(), IpAddress.parse("10.100.0.5")));
+        assertEquals("warren docker enable", problem("docker").command());
+    }
+
+    @CanIgnoreReturnValue
+    private String docker(String method, String request) throws IOException {
+        String answer = a.daemon().running().parts().docker.answer(method, request.getBytes(UTF_8));
+        assertFalse(answer.contains("\"Err\""), answer);
+        return answer;
     }
 
     @Test
