@@ -45,7 +45,7 @@ public final class Teardown {
 
     private static void removeDnsRules(NodeFiles files) throws IOException {
         for (Container container : new ContainerFile(files.directory()).load()) {
-            try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
+            try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
                 if (container.namespace() == null || namespace.id().equals(container.namespace())) {
                     ContainerDnsRules.remove(namespace);
                 }
