@@ -74,12 +74,14 @@ public final class HostNetwork {
     }
 
     private boolean isReachable(AssignedAddress assigned) {
+        if (isLocal(assigned.address().toInetAddress())) {
+            return false; // first, because each container adds three and a link lookup is linear
+        }
         Link link = snapshot.link(assigned.link());
-        InetAddress address = assigned.address().toInetAddress();
         boolean lasting =
                 !assigned.flags().contains(AssignedAddress.Flag.DEPRECATED)
                         && !assigned.flags().contains(AssignedAddress.Flag.DADFAILED);
-        return link != null && isUnderlay(link) && !isLocal(address) && lasting;
+        return link != null && isUnderlay(link) && lasting;
     }
 
     /// Whether an address means no other single machine beyond this one's links.

@@ -49,6 +49,7 @@ final class KernelStep {
     private final Containers containers;
     private final TunnelStep tunnel;
     private final VxlanStep vxlan;
+    private final KernelComparison comparison = new KernelComparison();
 
     /// Containers whose address is another's by right.
     private Set<String> isolated = Set.of();
@@ -65,6 +66,11 @@ final class KernelStep {
         this.containers = parts.containers();
         this.tunnel = tunnel;
         this.vxlan = vxlan;
+    }
+
+    /// See [KernelComparison#invalidate].
+    void invalidate() {
+        comparison.invalidate();
     }
 
     /// Takes these containers off the network from now on, and lets all others use it.
@@ -177,7 +183,7 @@ final class KernelStep {
         removeStrayLinks(snapshot);
         isolate(snapshot, found);
         Wish next = network(facts, ways, now, snapshot).wish();
-        List<Change> changes = KernelPlan.changes(next, snapshot, kernel);
+        List<Change> changes = comparison.changes(next, snapshot, kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(wish);
         wish = next;
         if (apply(changes, found) && disturbed) {

@@ -137,7 +137,11 @@ public final class Reconciler {
 
     /// Asks for a pass soon. Called from any thread.
     public void wake() {
-        loop.offer(() -> loop.dueBy(schedule.requestPass(host.nanoTime())));
+        loop.offer(
+                () -> {
+                    network.invalidate();
+                    loop.dueBy(schedule.requestPass(host.nanoTime()));
+                });
     }
 
     /// What the last pass could not get done.

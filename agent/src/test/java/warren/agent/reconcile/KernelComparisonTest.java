@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.FakeKernel;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Wish;
+import warren.linux.sysctl.LinkSetting;
+
+class KernelComparisonTest {
+    private static final int CONTAINERS = 50;
+
+    private final FakeKernel kernel = new FakeKernel();
+    private final KernelComparison comparison = new KernelComparison();
+    private Wish desired;
+    private int reads;
+
+    private final Kernel counting =
+            (Kernel)
+                    Proxy.newProxyInstance(
+                            Kernel.class.getClassLoader(),
+                            new Class<?>[] {Kernel.class},
+                            (_, method, arguments) -> {
+                                reads++;
+                                return method.invoke(kernel, arguments);
+                            });
+
+    @BeforeEach
+    void converge() throws IOException {
+        List<Wish.Setting> settings = new ArrayList<>();
+        for (int i = 0; i <= CONTAINERS; i++) {
+            String name = i == 0 ? "wg0" : "wr" + i;
+            kernel.addLink(name, i == 0 ? "tun" : "veth", 1420, Kernel.ALIAS);
+            settings.add(new Wish.Setting(LinkSetting.IPV4_FORWARDING, name, 1));
+        }
+        desired = new Wish(List.of(), settings, List.of(), List.of(), List.of());
+        pass().forEach(kernel::apply);
+        assertEquals(List.of(), pass());
+    }
+
+    @Test
+    void idlePassesReadNoContainerSysctlUntilTheTenth() throws IOException {
+        disable("wr7");
+        for (int i = 0; i < 9; i++) {
+            assertEquals(List.of(), pass());
+            assertEquals(1, reads);
+        }
+        assertEquals(List.of(enable("wr7")), pass());
+    }
+
+    @Test
+    void anEventMakesTheNextPassReadAll() throws IOException {
+        disable("wr7");
+        comparison.invalidate();
+        assertEquals(List.of(enable("wr7")), pass());
+    }
+
+    @Test
+    void anyOtherDifferenceMakesThePassReadAll() throws IOException {
+        disable("wg0");
+        disable("wr7");
+        assertEquals(List.of(enable("wg0"), enable("wr7")), pass());
+    }
+
+    private List<Change> pass() throws IOException {
+        reads = 0;
+        return comparison.changes(desired, kernel.snapshot(), counting);
+    }
+
+    private void disable(String link) {
+        kernel.apply(new Change.Set(LinkSetting.IPV4_FORWARDING, link, 0));
+    }
+
+    private static Change enable(String link) {
+        return new Change.Set(LinkSetting.IPV4_FORWARDING, link, 1);
+    }
+}
