@@ -152,7 +152,7 @@ final class WhyTest {
     @Order(5)
     void theOthersFirewallDropsWhatAllSend() {
         b.machine().sh(TABLE.formatted("input", "udp dport 51820 drop"));
-        expect(a, null, "b", "though its packets reach this node; allow inbound UDP 51820");
+        expect(a, null, "b", "a few seconds ago; allow inbound UDP 51820");
     }
 
     @Test
