@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.PeerCount;
+import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
@@ -29,7 +31,8 @@ import warren.lab.Await;
 import warren.lab.WarrenNode;
 
 /// For each of the [Faults], `status`, `doctor` and `why` report its code and no other, and the
-/// printed remedy clears it. `-Dwarren.faults=REGEX` selects rows by name.
+/// printed remedy clears it. No node makes a false statement meanwhile ([FaultAudit]).
+/// `-Dwarren.faults=REGEX` selects rows by name.
 @Tag("root")
 final class FaultTableTest {
     private static final Duration TIMEOUT =
@@ -41,9 +44,6 @@ final class FaultTableTest {
                     "damaged-state",
                     "overlapping-route",
                     "cni-configuration-deleted");
-
-    /// These name no cause, so they may precede the diagnosis.
-    private static final Set<String> UNDECIDED = Set.of("peer-unreachable", "tunnel-starting");
 
     /// Shared by the rows until one fails.
     private static @Nullable FaultLab lab;
@@ -74,17 +74,48 @@ final class FaultTableTest {
         return Faults.all()
                 .filter(fault -> QUICK.contains(fault.name()) == quick)
                 .filter(fault -> fault.name().matches(System.getProperty("warren.faults", ".*")))
-                .map(fault -> DynamicTest.dynamicTest(fault.name(), () -> run(fault)));
+                .map(
+                        fault ->
+                                DynamicTest.dynamicTest(
+                                        fault.name(), () -> inLab(() -> check(fault))));
     }
 
-    private void run(Fault fault) {
+    /// Periodic passes are 30 s apart, so they cannot repair all of these in time.
+    @Test
+    void aForwardingResetIsRepairedWithinSeconds() {
+        inLab(
+                () -> {
+                    for (String family : List.of("ipv4", "ipv6", "ipv4", "ipv6")) {
+                        String settings = "/proc/sys/net/" + family + "/conf/";
+                        lab.a
+                                .machine()
+                                .sh(
+                                        "echo 1 >%1$sall/forwarding; echo 0 >%1$sall/forwarding"
+                                                .formatted(settings));
+                        Await.until(
+                                family + " is forwarded again",
+                                Duration.ofSeconds(10),
+                                () ->
+                                        !lab.a
+                                                .machine()
+                                                .sh(
+                                                        "cat %1$swg0/forwarding %1$swr*/forwarding"
+                                                                .formatted(settings))
+                                                .contains("0"),
+                                lab.a::log);
+                    }
+                    lab.a.assertReaches("ca", FaultLab.CB);
+                });
+    }
+
+    private static void inLab(Runnable test) {
         try {
             if (lab == null) {
                 lab = new FaultLab();
                 lab.start();
                 awaitHealthy();
             }
-            check(fault);
+            test.run();
         } catch (RuntimeException | AssertionError e) {
             closeLab();
             throw e;
@@ -95,11 +126,22 @@ final class FaultTableTest {
         long start = System.nanoTime();
         seenCodes.clear();
         fault.inject().apply(lab);
-        awaitCodes(Set.of(fault.code()));
+        awaitCodes(Set.of(fault.code()), fault.related());
+        // Some advice is given only once gossip has declared the peer dead.
+        Await.until(
+                "status says " + fault.words(),
+                TIMEOUT,
+                () ->
+                        lab.a
+                                .ask(ControlClient::status)
+                                .problems()
+                                .toString()
+                                .contains(fault.words()),
+                () -> lab.a.ask(ControlClient::status).jsonText());
         Map<String, String> falseCauses = new TreeMap<>(seenCodes);
         falseCauses
                 .keySet()
-                .removeIf(code -> code.equals(fault.code()) || UNDECIDED.contains(code));
+                .removeIf(code -> fault.explains(code) || FaultAudit.UNDECIDED.contains(code));
         Status status = lab.a.ask(ControlClient::status);
         System.out.printf(
                 "%s after %d s: %s%n",
@@ -108,11 +150,13 @@ final class FaultTableTest {
         if (fault.code().equals("udp-blocked")) {
             assertEquals(1, status.peers().connected(), status::jsonText);
         }
+        List<String> falseStatements = new FaultAudit(lab, fault).falseStatements();
         applyRemedy(fault, status.findings());
-        awaitCodes(Set.of());
+        awaitCodes(Set.of(), fault.related());
         fault.cleanup().apply(lab);
         awaitHealthy();
         assertEquals(Map.of(), falseCauses, "reported before the real cause");
+        assertEquals("", String.join("\n", falseStatements));
     }
 
     private static void applyRemedy(Fault fault, List<Finding> findings) {
@@ -126,30 +170,52 @@ final class FaultTableTest {
         }
     }
 
-    private void awaitCodes(Set<String> codes) {
+    /// @param related what `doctor` may report as well, from its additional tests
+    private void awaitCodes(Set<String> codes, Set<String> related) {
         lastAnswers.clear();
         Await.until(
                 "all three commands report " + codes,
                 TIMEOUT,
-                () -> agree(codes),
+                () -> agree(codes, related),
                 () -> String.join("\n", lastAnswers.values()));
     }
 
-    private boolean agree(Set<String> codes) {
+    private boolean agree(Set<String> codes, Set<String> related) {
         // Some drops are only noticed under traffic.
         lab.a.inContainer("ca", "ping", "-c3", "-i0.1", "-W0.2", FaultLab.CB);
 
-        boolean withoutB =
-                lab.a.ask(ControlClient::status).peers() != null
-                        && lab.a.ask(ControlClient::peers).stream()
-                                .noneMatch(
-                                        peer ->
-                                                peer.name().equals("b")
-                                                        && !peer.state().equals("left"));
-        WhyRequest path = new WhyRequest(null, withoutB ? FaultLab.CA : FaultLab.CB);
+        WhyRequest path = new WhyRequest(null, target());
         return reports("status", codes, agent -> agent.status().findings())
-                && reports("doctor", codes, agent -> agent.doctor().findings())
+                && reports(
+                        "doctor",
+                        codes,
+                        agent ->
+                                agent.doctor().findings().stream()
+                                        .filter(each -> !related.contains(each.code()))
+                                        .toList())
                 && reports("why", codes, agent -> why(agent, path));
+    }
+
+    /// What `why` is asked about: the container on `b`, unless the fault has removed `b` or has
+    /// left an old `c` behind.
+    private static String target() {
+        if (lab.a.ask(ControlClient::status).peers() == null) {
+            return FaultLab.CB;
+        }
+        List<PeerStatus> peers =
+                lab.a.ask(ControlClient::peers).stream()
+                        .filter(peer -> !peer.state().equals("left"))
+                        .toList();
+        List<PeerStatus> namesakes =
+                peers.stream().filter(peer -> peer.name().equals("c")).toList();
+        if (namesakes.size() > 1) {
+            return namesakes.stream()
+                    .filter(peer -> peer.state().equals("dead"))
+                    .map(PeerStatus::id)
+                    .findFirst()
+                    .orElse(FaultLab.CB);
+        }
+        return peers.stream().anyMatch(peer -> peer.name().equals("b")) ? FaultLab.CB : FaultLab.CA;
     }
 
     /// A node that cannot run refuses `why`, with the line of its finding.

@@ -6,6 +6,7 @@ import static warren.systemtest.Fault.fault;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.control.ControlClient;
+import warren.lab.WarrenNode;
 import warren.systemtest.Fault.Action;
 
 /// The rows of [FaultTableTest].
@@ -14,6 +15,7 @@ final class Faults {
     private static final String TRUST = "warren trust 10.9.0.0/24";
     private static final String DISTRUST = "warren trust --remove 10.9.0.0/24";
     private static final String LEAVE = "warren leave --force";
+    private static final String HOSTS = "rm /etc/hosts; echo 10.9.0.2 home.test >/etc/hosts";
     private static final Action STOP_A = lab -> lab.a.stopAgent("TERM");
     private static final Action START_A = lab -> lab.a.startAgent();
     private static final Action KILL_B = lab -> lab.b.stopAgent("KILL");
@@ -53,12 +55,14 @@ final class Faults {
                                 STOP_A.then(lab -> lab.a.stopTunnel())
                                         .then(lab -> lab.takePort("udp", 51820))
                                         .then(START_A))
-                        .remedy("UDP 51820; stop it", FaultLab::freePort),
+                        .remedy("UDP 51820; stop it", FaultLab::freePort)
+                        .related("udp-blocked", "peer-agent-down"),
                 fault(
                                 "vxlan-port-taken",
                                 "vxlan-failed",
                                 onB(TRUST).then(lab -> lab.takePort("udp", 4789)).then(onA(TRUST)))
                         .remedy("4789; stop it", FaultLab::freePort)
+                        .related("vxlan-blocked")
                         .cleanup(onA(DISTRUST).then(onB(DISTRUST))),
                 fault(
                                 "broken-nft",
@@ -67,7 +71,8 @@ final class Faults {
                                                 onA(
                                                         "nft flush ruleset; mount --bind /bin/false $(command -v nft)"))
                                         .then(START_A))
-                        .remedy("nft", onA("umount -l $(command -v nft)")),
+                        .remedy("nft", onA("umount -l $(command -v nft)"))
+                        .related("udp-blocked"),
                 fault(
                                 "full-disk",
                                 "state-unwritable",
@@ -87,22 +92,37 @@ final class Faults {
                                                 onA(
                                                         "cd /var/lib/warren; cp -p identity /run; echo x >identity"))
                                         .then(START_A))
-                        .remedy("restore it", onA("cp -p /run/identity /var/lib/warren")),
+                        .remedy("restore it", onA("cp -p /run/identity /var/lib/warren"))
+                        .related("peer-agent-down"),
                 fault(
                                 "missing-state",
                                 "state-missing",
                                 STOP_A.then(onA("mv /var/lib/warren/records /var/lib"))
                                         .then(START_A))
-                        .remedy("restore it", onA("mv /var/lib/records /var/lib/warren")));
+                        .remedy("restore it", onA("mv /var/lib/records /var/lib/warren"))
+                        .related("peer-agent-down"));
     }
 
     private static List<Fault> firewalls() {
         return List.of(
-                local("udp-in", "tunnel", "input", "udp dport 51820 drop"),
-                local("udp-out", "tunnel", "output", "udp sport 51820 drop"),
+                local("udp-in", "tunnel", "input", "udp dport 51820 drop").related("udp-blocked"),
+                local("udp-out", "tunnel", "output", "udp sport 51820 drop").related("udp-blocked"),
                 local("tunnel-interface", "gossip", "input", "iifname wg0 meta l4proto udp drop"),
-                local("forwarding", "forwarding", "forward", "policy drop"),
+                local("forwarding", "forwarding", "forward", "policy drop")
+                        .related("firewall-drops-established"),
                 local("established", "established", "forward", "ct state established drop"),
+                fault(
+                                "local-forces-relay",
+                                "firewall-forces-relay",
+                                onA(
+                                        table(
+                                                "inet",
+                                                "input",
+                                                "ip saddr 10.9.0.2 drop; ip6 saddr fd09::2 drop")))
+                        .remedy("traffic with b needs a relay", onA(DELETE_TABLE))
+                        .related("join-port-blocked", "firewall-drops-tunnel")
+                        .firewall("a")
+                        .cleanup(onA(DELETE_TABLE)),
                 fault(
                                 "local-dns",
                                 "firewall-drops-dns",
@@ -111,6 +131,7 @@ final class Faults {
                                                 "input",
                                                 "meta l4proto { tcp, udp } th dport 53 drop"))
                                         .then(Faults::queryHostResolver))
+                        .firewall("a")
                         .cleanup(onA(DELETE_TABLE)),
                 peer(
                         "udp-from-a",
@@ -123,12 +144,15 @@ final class Faults {
                                 "firewall-drops-gossip",
                                 onB(table("inet", "input", "iifname wg0 drop")))
                         .remedy("`warren doctor` there", Faults::followDoctorOnB)
+                        .firewall("b")
                         .cleanup(onB(DELETE_TABLE)),
                 fault(
                                 "peer-udp-in",
                                 "udp-blocked",
                                 onB(table("inet", "input", "udp dport 51820 drop")))
-                        .remedy("UDP 51820", onB(DELETE_TABLE)),
+                        .remedy("UDP 51820", onB(DELETE_TABLE))
+                        .related("firewall-drops-tunnel")
+                        .firewall("b"),
                 fault(
                                 "peer-vxlan",
                                 "vxlan-blocked",
@@ -138,6 +162,7 @@ final class Faults {
                         .remedy(
                                 "open the port there",
                                 onB("nft insert rule inet own own udp dport 4789 accept"))
+                        .firewall("b")
                         .cleanup(onA(DISTRUST).then(onB(DISTRUST)).then(onB(DELETE_TABLE))));
     }
 
@@ -165,6 +190,11 @@ final class Faults {
                                 "peer-unreachable",
                                 KILL_B.then(lab -> lab.lan.cable(2, false)))
                         .remedy("unknown", START_B.then(lab -> lab.lan.cable(2, true))),
+                fault("peer-name-unresolved", "endpoint-unresolved", Faults::moveBehindAName)
+                        .remedy(
+                                "home.test does not resolve",
+                                onA(HOSTS).then(onC(HOSTS)).then(lab -> lab.lan.cable(2, true)))
+                        .cleanup(onB("warren endpoint --auto")),
                 fault(
                                 "lan-routes-deleted",
                                 "no-underlay-route",
@@ -204,12 +234,22 @@ final class Faults {
                                 upstream("iifname port2 drop").then(onB(LEAVE)).then(OPEN_UPSTREAM))
                         .remedy("warren forget b", onA("warren forget b"))
                         .cleanup(lab -> lab.rejoin(lab.b, "b")),
+                fault(
+                                "reinstalled",
+                                "peer-replaced",
+                                upstream("iifname port3 drop")
+                                        .then(onC(LEAVE))
+                                        .then(OPEN_UPSTREAM)
+                                        .then(lab -> lab.rejoin(lab.c, "c")))
+                        .remedy("now has its address", Faults::forgetAsPrinted)
+                        .related("duplicate-name"),
                 // An evicted node calls members at random, so a must be the only one.
                 fault(
                                 "evicted-peer-runs",
                                 "evicted-node-running",
                                 onC(LEAVE).then(onA("warren evict b --yes")))
                         .remedy(LEAVE, onB(LEAVE))
+                        .related("evicted")
                         .cleanup(
                                 lab -> {
                                     lab.rejoin(lab.b, "b");
@@ -218,7 +258,8 @@ final class Faults {
                 fault("evicted", "evicted", onB("warren evict a --yes"))
                         .remedy(
                                 "`warren leave --force` and `warren join -`",
-                                onA(LEAVE).then(lab -> lab.rejoin(lab.a, "a"))));
+                                onA(LEAVE).then(lab -> lab.rejoin(lab.a, "a")))
+                        .related("evicted-node-running"));
     }
 
     private static List<Fault> engines() {
@@ -263,6 +304,25 @@ final class Faults {
                 });
     }
 
+    /// The lab has no DNS server, so only `/etc/hosts` resolves names.
+    private static void moveBehindAName(FaultLab lab) {
+        lab.b.machine().sh("warren endpoint --set home.test");
+        for (WarrenNode node : List.of(lab.a, lab.c)) {
+            node.await(
+                    "it knows the name",
+                    _ ->
+                            node.machine()
+                                    .succeeds(
+                                            "grep", "-q", "home.test", "/var/lib/warren/records"));
+        }
+        lab.lan.cable(2, false);
+    }
+
+    private static void forgetAsPrinted(FaultLab lab) {
+        String remedy = lab.a.ask(ControlClient::status).findings().getFirst().remedy();
+        lab.a.machine().sh(remedy.split("`", -1)[1]);
+    }
+
     private static void followDoctorOnB(FaultLab lab) {
         lab.b
                 .ask(ControlClient::doctor)
@@ -272,11 +332,13 @@ final class Faults {
 
     private static Fault local(String name, String dropped, String hook, String rules) {
         return fault("local-" + name, "firewall-drops-" + dropped, onA(table("inet", hook, rules)))
+                .firewall("a")
                 .cleanup(onA(DELETE_TABLE));
     }
 
     private static Fault peer(String name, String dropped, String hook, String rules) {
         return fault("peer-" + name, "firewall-drops-" + dropped, onB(table("inet", hook, rules)))
+                .firewall("b")
                 .cleanup(onB(DELETE_TABLE));
     }
 
