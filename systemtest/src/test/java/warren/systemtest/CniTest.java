@@ -233,6 +233,16 @@ final class CniTest {
         return a.machine().runWithInput(input, plugin, subcommand, "/run/netns/web");
     }
 
+    /// The same as installing a plugin after `warren cni enable`.
+    @Test
+    void statusReportsAPluginThatNerdctlCannotFind() {
+        String problem = "lacks plugins that are in /usr/lib";
+        b.machine().sh("rm /opt/cni/bin/bridge");
+        Await.until("it is reported", () -> b.json("status").toString().contains(problem));
+        b.warren("cni", "enable").orFail();
+        Await.until("it is gone", () -> !b.json("status").toString().contains(problem));
+    }
+
     /// Podman 4 selects its backend permanently at its first run, and takes any CNI network for a
     /// sign that the host uses CNI. It only checks that netavark exists.
     @Test
