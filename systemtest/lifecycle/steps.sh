@@ -16,6 +16,10 @@ scenario_copied() {
     steps create_network install_copy init_cluster join_peer replace_copy purge_package
 }
 
+scenario_packaged() {
+    steps create_network install_old_package init_cluster join_peer upgrade_old_package use_cni purge_package
+}
+
 # wg0 stands for a VPN, so Warren uses wg1.
 create_network() {
     cat >/srv/network <<'SCRIPT'
@@ -43,9 +47,51 @@ UNIT
     { ip -4 rule && ip -6 rule; } >/srv/rules
 }
 
+# Stands for Debian's containernetworking-plugins.
+install_cni_plugins() { install -D /bin/true /usr/lib/cni/bridge; }
+
+# nerdctl uses the first directory that exists.
+nerdctl_finds_bridge() {
+    local directory
+    for directory in /opt/cni/bin /usr/libexec/cni /usr/lib/cni; do
+        [[ ! -e $directory ]] || break
+    done
+    setpriv --reuid nobody test -x "$directory/bridge"
+}
+
 install_package() {
     not command -v java
+    install_cni_plugins
+    start_networkd
     dpkg -i warren.deb
+    nerdctl_finds_bridge
+    sleep 2 # networkd reconfigures links asynchronously
+    ip address show uplink | has 198.51.100.9
+    stop_networkd
+}
+
+# The generator rewrites its file at every daemon-reload, as netplan before 1.2 does. The second address stands for one
+# of keepalived, which networkd drops if it reconfigures the link.
+start_networkd() {
+    install -D /dev/stdin /run/systemd/system-generators/uplink <<'SCRIPT'
+#!/bin/sh
+mkdir -p /run/systemd/network
+printf '[Match]\nName=uplink\n[Network]\nAddress=198.51.100.1/24\nConfigureWithoutCarrier=yes\n' >/run/systemd/network/10-uplink.network
+SCRIPT
+    ip link add uplink type veth peer name downlink
+    ip link set downlink up
+    systemctl daemon-reload
+    systemctl start systemd-networkd
+    await uplink_is_configured
+    ip address add 198.51.100.9/32 dev uplink
+}
+
+uplink_is_configured() { networkctl --json=short status uplink | has '"AdministrativeState":"configured"'; }
+
+stop_networkd() {
+    systemctl stop 'systemd-networkd*'
+    rm /run/systemd/system-generators/uplink /run/systemd/network/10-uplink.network
+    ip link delete uplink
 }
 
 init_cluster() {
@@ -110,6 +156,7 @@ reaches_by_name() { ip netns exec remote busybox nslookup -type=a web. 169.254.1
 # The namespace belongs to another user's process.
 use_cni() {
     warren cni enable
+    nerdctl_finds_bridge
     ls -L /etc/cni/net.d/10-warren.conflist {/opt/cni/bin,/usr/lib/cni,/usr/local/libexec/netavark}/warren
     systemd-run --quiet --unit=task --service-type=exec -p PrivateNetwork=yes -p User=nobody sleep 9999
     local netns
@@ -118,6 +165,12 @@ use_cni() {
         <<<'{"cniVersion":"1.0.0","name":"warren","type":"warren"}'
     await reaches_remote nsenter --net="$netns"
     await nsenter --net="$netns" nft list table inet warren_dns
+    # Disabling must be able to delete /opt/cni/bin from inside the sandbox.
+    CNI_COMMAND=DEL CNI_CONTAINERID=task CNI_IFNAME=eth0 /opt/cni/bin/warren \
+        <<<'{"cniVersion":"1.0.0","name":"warren","type":"warren"}'
+    warren cni disable
+    [[ ! -e /opt/cni/bin ]]
+    warren cni enable
 }
 
 upgrade_with_kernel_tunnel() {
@@ -198,6 +251,7 @@ remove_package() {
     check_kernel_is_clean
     in_web nft list tables | not has warren
     [[ ! -e /etc/cni/net.d/10-warren.conflist ]]
+    nerdctl_finds_bridge
 }
 
 check_kernel_is_clean() {
@@ -228,7 +282,7 @@ purge_package() {
     dpkg --purge warren
     check_kernel_is_clean
     find / /run -xdev \( -path /srv/peer -o -path /run/guest \) -prune -o -iname '*warren*' -print | empty
-    [[ ! -e /etc/cni && ! -e /opt/cni && ! -e /run/wireguard ]]
+    [[ -d /etc/cni/net.d && ! -e /opt/cni && ! -e /usr/libexec/cni && ! -e /run/wireguard ]]
     [[ ! -S /run/docker.sock ]] || docker network ls --quiet --filter driver=warren | empty
 }
 
@@ -254,5 +308,22 @@ replace_copy() {
     systemctl is-enabled warren
     ss -Huln 'sport = 51830' | has .
     find /usr/lib/warren -name '*.jar' | empty
+    await is_healthy
+}
+
+install_old_package() {
+    install_cni_plugins
+    dpkg -i old.deb
+}
+
+# That release hid the host's CNI plugins. Edits of the configuration must survive the repair.
+upgrade_old_package() {
+    warren cni enable
+    not nerdctl_finds_bridge
+    echo >>/etc/cni/net.d/10-warren.conflist
+    cp /etc/cni/net.d/10-warren.conflist /srv/conflist
+    under_ping 0 dpkg -i warren.deb
+    nerdctl_finds_bridge
+    cmp /etc/cni/net.d/10-warren.conflist /srv/conflist
     await is_healthy
 }
