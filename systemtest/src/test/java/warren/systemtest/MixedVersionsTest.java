@@ -3,65 +3,102 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.control.ControlClient;
 import warren.control.InitRequest;
+import warren.control.LeaveRequest;
 import warren.control.PeerStatus;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// Commit 3e15212 and the current build in one cluster. Each node has one container.
+/// Commits 3e15212 and 110ed4d3 and the current build in one cluster. Each node has one container.
 @Tag("root")
 @Tag("long")
 final class MixedVersionsTest {
     private final String old = Fixtures.path("old-release", "3e15212");
+    private final String previous = Fixtures.path("old-release", "110ed4d3");
     private final String current = Dist.launcher();
 
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode a = new WarrenNode(lan.machine("a", 1), old);
     private final WarrenNode b = new WarrenNode(lan.machine("b", 2), current);
-    private final WarrenNode c = new WarrenNode(lan.machine("c", 3), old);
+    private final WarrenNode c = new WarrenNode(lan.machine("c", 3), previous);
     private final List<WarrenNode> nodes = List.of(a, b, c);
 
     @Test
     void joinRotateUpgradeAndRollBack() {
         a.init();
         b.join(a);
-        c.join(b);
+        c.startAgent();
+        joinByInvitation(c, b);
         nodes.forEach(node -> node.container(container(node), address(node)));
-        awaitCluster(b);
+        awaitCluster(b, c);
         useCommandLine(old, b);
+        useCommandLine(previous, b);
         useCommandLine(current, a);
+        useCommandLine(current, c);
 
         rotate(a, 2);
         rotate(b, 3);
-        awaitCluster(b);
+        rotate(c, 4);
+        awaitCluster(b, c);
 
         SteadyPing bystanders = new SteadyPing(b, container(b), address(c));
         a.upgrade(current);
-        awaitCluster(a, b);
+        awaitCluster(a, b, c);
+        rotateKey(b);
+        rotateKey(c);
         assertEquals(List.of(), bystanders.unanswered());
         c.upgrade(current);
         awaitCluster(a, b, c);
 
-        b.upgrade(old); // all its state was written by the current build
-        awaitCluster(a, c);
-        rotate(c, 4);
-        b.container("late", "10.100.0.20");
+        b.upgrade(previous); // all its state was written by the current build
+        awaitCluster(a, b, c);
+        c.ask(agent -> agent.leave(new LeaveRequest(true)));
+        joinByInvitation(c, b);
+        reattach(c);
+        awaitCluster(a, b, c);
+
+        c.upgrade(old); // likewise
+        awaitCluster(a, b);
+        rotate(a, 5);
+        c.container("late", "10.100.0.20");
         awaitName(a, "late", "10.100.0.20");
         a.awaitPing(container(a), "10.100.0.20");
-        awaitCluster(a, c);
+
+        c.ask(agent -> agent.leave(new LeaveRequest(true)));
+        String token = a.ask(ControlClient::token).token();
+        c.warrenReading(token, "join", "-", "--name", "c").orFail();
+        reattach(c);
+        awaitCluster(a, b);
+    }
+
+    private static void joinByInvitation(WarrenNode node, WarrenNode issuer) {
+        String invitation = issuer.warren("invite").orFail().out();
+        node.warrenReading(invitation, "join", "-", "--name", node.machine().name()).orFail();
+    }
+
+    private void reattach(WarrenNode node) {
+        node.machine().sh("ip netns delete " + container(node));
+        node.container(container(node), address(node));
+    }
+
+    private static void rotateKey(WarrenNode node) {
+        String before = node.ask(ControlClient::status).key().publicKey();
+        node.warren("key", "rotate").orFail();
+        assertNotEquals(before, node.ask(ControlClient::status).key().publicKey());
     }
 
     @Test
@@ -97,7 +134,7 @@ final class MixedVersionsTest {
         assertEquals(List.of(), ping.unanswered());
     }
 
-    /// Checks traffic, names and health everywhere, and the versions that upgraded nodes report.
+    /// Checks traffic, names and health everywhere, and the versions of all but 3e15212.
     private void awaitCluster(WarrenNode... upgraded) {
         for (WarrenNode from : nodes) {
             from.awaitAlivePeers(2);
@@ -109,21 +146,19 @@ final class MixedVersionsTest {
                     from.ask(ControlClient::status).problems().toString().contains("cannot read"));
             from.awaitHealthy();
         }
-        List<String> names = Stream.of(upgraded).map(node -> node.machine().name()).toList();
+        Map<String, String> versions = new HashMap<>();
         for (WarrenNode node : upgraded) {
             String version = node.ask(ControlClient::status).node().version();
             assertTrue(version.matches("[0-9]+[.].*"), version);
+            versions.put(node.machine().name(), version);
+        }
+        for (WarrenNode node : upgraded) {
             node.await(
-                    "only " + names + " advertise a version",
+                    "only these advertise a version: " + versions,
                     agent ->
                             agent.peers().stream()
-                                    .allMatch(
-                                            peer ->
-                                                    advertises(
-                                                            peer,
-                                                            names.contains(peer.name())
-                                                                    ? version
-                                                                    : null)));
+                                    .filter(peer -> peer.state().equals("alive"))
+                                    .allMatch(peer -> advertises(peer, versions.get(peer.name()))));
         }
     }
 

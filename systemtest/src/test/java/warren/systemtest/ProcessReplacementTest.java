@@ -17,7 +17,7 @@ import warren.lab.Lan;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// An upgraded agent replaces the tunnel and relay of the last release, under traffic. Nodes `a`
+/// An upgraded agent replaces the tunnel and relay of earlier releases, under traffic. Nodes `a`
 /// and `b` are behind symmetric NATs, and `c` relays for them. The test prints each outage.
 @Tag("root")
 @Tag("long")
@@ -31,9 +31,9 @@ final class ProcessReplacementTest {
 
     @Test
     void replacesEachOutdatedProcessOnce() {
-        WarrenNode a = oldNode(home, "a", 2);
-        WarrenNode b = oldNode(office, "b", 2);
-        WarrenNode c = oldNode(internet, "c", 3);
+        WarrenNode a = new WarrenNode(home.machine("a", 2), release("3e15212"));
+        WarrenNode b = new WarrenNode(office.machine("b", 2), release("110ed4d3"));
+        WarrenNode c = new WarrenNode(internet.machine("c", 3), release("3e15212"));
         Nat.SYMMETRIC.between(home, internet, 11);
         Nat.SYMMETRIC.between(office, internet, 12);
         c.init();
@@ -44,14 +44,14 @@ final class ProcessReplacementTest {
         Interruption.assertRecovers(a, b, "receiver's tunnel", 1, () -> upgrade(b, TUNNEL));
         Interruption.assertRecovers(a, b, "sender's tunnel", 1, () -> upgrade(a, TUNNEL));
         Interruption.assertRecovers(a, b, "relay", 1, () -> upgrade(c, RELAY, TUNNEL));
+        Interruption.assertRecovers(
+                a, b, "relay, rolled back", 1, () -> run(c, release("110ed4d3"), RELAY, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay of 110ed4d3", 1, () -> upgrade(c, RELAY, TUNNEL));
 
+        String build = builds(a, "tunnel.build").getFirst();
         Await.until(
                 "both builds are recorded",
-                () ->
-                        c.machine()
-                                .sh("cat /run/warren/tunnel.build /run/warren/relay/build | wc -l")
-                                .strip()
-                                .equals("2"));
+                () -> builds(c, "tunnel.build relay/build").equals(List.of(build, build)));
         List<String> before = List.of(process(c, TUNNEL), process(c, RELAY));
         c.upgrade(Dist.launcher());
         c.awaitAlivePeers(2);
@@ -65,15 +65,28 @@ final class ProcessReplacementTest {
         assertEquals(before, List.of(process(c, TUNNEL), process(c, RELAY)));
     }
 
-    private static WarrenNode oldNode(Lan lan, String name, int host) {
-        return new WarrenNode(lan.machine(name, host), Fixtures.path("old-release", "3e15212"));
+    /// The builds that these stamp files name.
+    private static List<String> builds(WarrenNode node, String files) {
+        return node.machine()
+                .sh("cd /run/warren; cat " + files + " | cut -d' ' -f1")
+                .lines()
+                .toList();
+    }
+
+    private static String release(String name) {
+        return Fixtures.path("old-release", name);
     }
 
     private static void upgrade(WarrenNode node, Integer... ports) {
+        run(node, Dist.launcher(), ports);
+    }
+
+    /// Restarts the agent from `launcher`, and waits until it has replaced the ports' processes.
+    private static void run(WarrenNode node, String launcher, Integer... ports) {
         Map<Integer, String> old =
                 Stream.of(ports)
                         .collect(Collectors.toMap(port -> port, port -> process(node, port)));
-        node.upgrade(Dist.launcher());
+        node.upgrade(launcher);
         old.forEach(
                 (port, pid) ->
                         Await.until(
