@@ -3,15 +3,18 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Await;
+import warren.lab.Command;
 import warren.lab.DockerCluster;
 import warren.lab.Fixtures;
 import warren.lab.UpstreamDns;
 
-/// A rolling upgrade from the last release that intercepted DNS queries on the host.
+/// A rolling upgrade from 3e15212, which intercepted DNS queries on the host. Node `a` upgrades
+/// directly, and `b` through 110ed4d3.
 @Tag("root")
 @Tag("long")
 final class DnsUpgradeTest {
@@ -39,13 +42,32 @@ final class DnsUpgradeTest {
                 "the old node resolves a name from the new one",
                 () -> cluster.onB.sh("db", "dig +short @169.254.1.1 late").equals(late));
 
+        cluster.b.upgrade(Fixtures.path("old-release", "110ed4d3"));
+        awaitAnswer("broker1", "<db>");
+        deployment.start(cluster.onB, "cache", "--network=warren");
+        awaitAnswer("cache", "<cache>");
+        awaitHttpFromCache("late");
+
         cluster.b.upgrade(Dist.launcher());
+        deployment.start(cluster.onB, "newest", "--network=warren");
+        awaitHttpFromCache("newest");
+        awaitHttpFromCache("late");
         awaitAnswer("broker1", "<db>");
         assertEquals("<db>", deployment.dig("client", "db.warren"));
         assertEquals(Upstreams.EXTERNAL, deployment.dig("client", "www.example"));
         assertEquals("broker1", cluster.onA.sh("client", "busybox wget -qO- db/hostname"));
         cluster.a.awaitHealthy();
         cluster.b.awaitHealthy();
+    }
+
+    private void awaitHttpFromCache(String server) {
+        Supplier<Command.Result> fetch =
+                () -> cluster.onB.exec("cache", "busybox", "wget", "-qO-", server + "/hostname");
+        Await.until(
+                "cache reaches " + server,
+                Await.PATIENCE,
+                () -> fetch.get().exit() == 0,
+                () -> fetch.get().toString());
     }
 
     private void awaitAnswer(String query, String expected) {
