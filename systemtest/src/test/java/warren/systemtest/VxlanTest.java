@@ -82,6 +82,11 @@ final class VxlanTest {
                 .write(
                         "/etc/warren/agent.conf",
                         WarrenNode.CONFIGURATION + "trust = " + LAN + "\n");
+        for (WarrenNode node : List.of(a, b)) { // as on RHEL
+            node.machine()
+                    .sh(
+                            "sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.default.rp_filter=1");
+        }
         a.init();
         b.join(a);
         c.join(a);
@@ -129,11 +134,13 @@ final class VxlanTest {
         assertTrue(trust.contains("not trusted by c:"), trust);
         assertEquals(List.of("a"), unencrypted(b));
         assertEquals(List.of(), unencrypted(c));
-        String ipv6 =
-                b.machine()
-                        .sh("ip -n cb -6 -o addr show dev eth0 scope global")
-                        .replaceFirst("(?s).*inet6 ([^/]*)/.*", "$1");
-        a.assertReaches("ca", ipv6);
+        a.assertReaches("ca", ipv6OfCb());
+    }
+
+    private static String ipv6OfCb() {
+        return b.machine()
+                .sh("ip -n cb -6 -o addr show dev eth0 scope global")
+                .replaceFirst("(?s).*inet6 ([^/]*)/.*", "$1");
     }
 
     @Test
@@ -146,6 +153,18 @@ final class VxlanTest {
                 "the neighbours are back",
                 Duration.ofSeconds(10),
                 () -> a.machine().sh(neighbours).equals(before));
+    }
+
+    /// udev applies the host's sysctl settings to each new link, possibly after the agent has.
+    @Test
+    void aReversePathFilterThatBecomesStrictAgainIsLoosened() {
+        String settings = "net.ipv4.conf.wg0.rp_filter net.ipv4.conf.wrvx.rp_filter";
+        a.machine().sh("for each in " + settings + "; do sysctl -qw $each=1; done");
+        Await.until(
+                "both filters are loose",
+                Duration.ofSeconds(10),
+                () -> a.machine().sh("sysctl -n " + settings).strip().equals("2\n2"));
+        assertEquals("1", a.machine().sh("sysctl -n net.ipv4.conf.all.rp_filter").strip());
     }
 
     /// Newer kernels also send from the last port of the range, and peers drop 1024 as
@@ -277,12 +296,40 @@ final class VxlanTest {
                         nft 'add chain ip wall inbound { type filter hook input priority 0; }'
                         nft 'add rule ip wall inbound udp dport 4789 drop'
                         """);
-        awaitPath(a, "b", "direct");
-        a.awaitPing("ca", CB);
-        a.awaitProblem("UDP 4789 to b is blocked");
-        b.machine().sh("nft delete table ip wall");
+        try {
+            awaitPath(a, "b", "direct");
+            awaitPath(b, "a", "vxlan");
+            a.awaitPing("ca", CB);
+            a.awaitProblem("UDP 4789 to b is blocked");
+            assertFalse(reachesOverIpv6("fib saddr . mark . iif oif missing"), "strict");
+            assertTrue(reachesOverIpv6("fib saddr . mark oif missing"), "loose");
+        } finally {
+            b.machine().sh("nft delete table ip wall");
+        }
         awaitPath(a, "b", "vxlan");
         a.awaitPing("ca", CB);
+    }
+
+    /// Pings while both nodes drop IPv6 packets that match, as firewalld's `IPv6_rpfilter` does.
+    private static boolean reachesOverIpv6(String match) {
+        String filter =
+                """
+                table inet rpfilter {
+                  chain prerouting {
+                    type filter hook prerouting priority filter + 10
+                    icmpv6 type { nd-router-advert, nd-neighbor-solicit } accept
+                    meta nfproto ipv6 %s drop
+                  }
+                }
+                """
+                        .formatted(match);
+        List<Machine> both = List.of(a.machine(), b.machine());
+        both.forEach(machine -> machine.runWithInput(filter, "nft", "-f", "-").orFail());
+        try {
+            return a.inContainer("ca", "ping", "-c1", "-W3", ipv6OfCb()).exit() == 0;
+        } finally {
+            both.forEach(machine -> machine.sh("nft delete table inet rpfilter"));
+        }
     }
 
     /// A program on b that is not root, and then root on b, send what b's device would.
