@@ -132,11 +132,16 @@ final class AddressScenarios {
     }
 
     private static String killSwitch(Deployment d) {
+        // Docker before 28 starts the process without waiting for the agent.
+        String await =
+                "20.10".equals(System.getProperty("warren.docker"))
+                        ? "until ip route show scope link | grep -q 'eth0.*\\(metric\\|kernel\\)'; do sleep 0.1; done; "
+                        : "";
         return d.near.runAttached(
                         List.of("--network=warren", "--cap-add=NET_ADMIN"),
                         "sh",
                         "-ec",
-                        KILL_SWITCH)
+                        await + KILL_SWITCH)
                 .orFail()
                 .out();
     }
