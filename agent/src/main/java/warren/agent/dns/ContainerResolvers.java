@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +41,10 @@ final class ContainerResolvers {
     /// After this long without a namespace, fast polling stops and the container is reported.
     private static final Duration NAMESPACE_TIMEOUT = Duration.ofSeconds(10);
 
+    /// A sweep checks this many containers, in turn, so that an idle agent's cost does not grow
+    /// with their number. New, changed and failing containers are always checked.
+    private static final int CHECKS_PER_SWEEP = 8;
+
     private record Failure(String container, String reason, long atNanos) {}
 
     private final DnsListener.Shared shared;
@@ -57,6 +63,11 @@ final class ContainerResolvers {
 
     /// Docker's containers whose namespace has been missing for too long.
     private volatile List<Container> overdue = List.of();
+
+    private int nextToCheck;
+
+    /// The attachments of each namespace whose last update succeeded.
+    private final Map<NamespaceId, List<Container>> served = new HashMap<>();
 
     private volatile boolean closed;
 
@@ -81,11 +92,16 @@ final class ContainerResolvers {
         lastSeen.keySet()
                 .retainAll(containers.stream().map(Container::name).collect(Collectors.toSet()));
         try {
-            hostRules = ContainerDnsRules.forHostServers(HostResolvers.ofContainers());
+            ContainerDnsRules rules =
+                    ContainerDnsRules.forHostServers(HostResolvers.ofContainers());
+            if (!rules.equals(hostRules)) {
+                hostRules = rules;
+                served.clear();
+            }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "cannot read resolv.conf reason={0}", e.getMessage());
         }
-        reconcile();
+        reconcile(Set.of());
         if (!containers.isEmpty() && watcher.getState() == Thread.State.NEW) {
             watcher.start();
         }
@@ -98,20 +114,39 @@ final class ContainerResolvers {
             LockSupport.parkNanos(awaited.isEmpty() ? SWEEP_NANOS : POLL_NANOS);
             if (System.nanoTime() - sweptNanos >= SWEEP_NANOS
                     || awaited.stream().anyMatch(it -> namespaceOf(it) != null)) {
-                reconcile();
+                sweep();
                 sweptNanos = System.nanoTime();
             }
         }
     }
 
-    private synchronized void reconcile() {
+    private synchronized void sweep() {
+        Set<String> due = new HashSet<>();
+        for (int i = 0; i < Math.min(CHECKS_PER_SWEEP, containers.size()); i++) {
+            nextToCheck = (nextToCheck + 1) % containers.size();
+            due.add(containers.get(nextToCheck).name());
+        }
+        reconcile(due);
+        long nowNanos = System.nanoTime();
+        resolvers.values().forEach(resolver -> resolver.expireQueries(nowNanos));
+    }
+
+    /// @param due the keys of containers to check even if they have not changed
+    private synchronized void reconcile(Set<String> due) {
         if (closed) {
             return;
         }
         Map<NamespaceId, List<Container>> wanted = new HashMap<>();
+        Set<@Nullable NamespaceId> checked = new HashSet<>();
         List<Container> missing = new ArrayList<>();
         for (Container container : containers) {
-            NamespaceId id = namespaceOf(container);
+            NamespaceId id = lastSeen.get(container.name());
+            if (id == null
+                    || due.contains(container.name())
+                    || !served.getOrDefault(id, List.of()).contains(container)) {
+                id = namespaceOf(container);
+                checked.add(id);
+            }
             if (id != null) {
                 lastSeen.put(container.name(), id);
                 wanted.computeIfAbsent(id, _ -> new ArrayList<>()).add(container);
@@ -121,7 +156,13 @@ final class ContainerResolvers {
         }
         trackMissing(missing, System.nanoTime());
         failures.keySet().retainAll(wanted.keySet());
-        wanted.forEach(this::update);
+        served.keySet().retainAll(wanted.keySet());
+        wanted.forEach(
+                (id, attachments) -> {
+                    if (checked.contains(id) || !attachments.equals(served.get(id))) {
+                        update(id, attachments);
+                    }
+                });
         resolvers.forEach(
                 (id, resolver) -> {
                     if (!wanted.containsKey(id)) {
@@ -162,6 +203,7 @@ final class ContainerResolvers {
     }
 
     private void update(NamespaceId id, List<Container> attachments) {
+        served.remove(id);
         Failure previous = failures.get(id);
         if (previous != null && System.nanoTime() - previous.atNanos < RETRY_NANOS) {
             return;
@@ -174,6 +216,7 @@ final class ContainerResolvers {
             }
             resolver.update(attachments, hostRules, System.nanoTime());
             failures.remove(id);
+            served.put(id, attachments);
         } catch (IOException | RuntimeException e) { // one container must not stop the watcher
 
             String name = attachments.getFirst().title();

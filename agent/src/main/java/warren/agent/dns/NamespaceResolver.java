@@ -80,9 +80,7 @@ final class NamespaceResolver implements Closeable {
     /// @param hostRules the rules for a namespace without Docker's resolver
     void update(List<Container> attachments, ContainerDnsRules hostRules, long nowNanos)
             throws IOException {
-        if (docker != null) {
-            docker.expire(nowNanos);
-        }
+        expireQueries(nowNanos);
         addresses = attachments.stream().map(Container::address).toList();
         NamespaceId id = sockets.id();
         sockets =
@@ -99,6 +97,13 @@ final class NamespaceResolver implements Closeable {
         }
         // Each time, because a firewall in the container may drop it.
         listener.send(new byte[1], port(ContainerDnsRules.UP_PORT));
+    }
+
+    /// Fails the forwarded queries that have timed out. Makes no system call while there are none.
+    void expireQueries(long nowNanos) {
+        if (docker != null) {
+            docker.expire(nowNanos);
+        }
     }
 
     /// Queries the server that the container's `resolv.conf` names. Any thread; blocks.
