@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.agent.Eventually;
 import warren.cluster.probe.Probe;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.tun.Tun;
@@ -108,6 +109,14 @@ class ShortcutRulesTest {
                 links.getLast().setUp(true);
             }
             Tool.run("link set lo up\n" + ROUTES, "ip", "-batch", "-");
+            // Even with nodad, a kernel worker adds the local route of an IPv6 address later.
+            Eventually.holds(
+                    "the IPv6 addresses are local",
+                    () -> {
+                        String local = Tool.run("", "ip", "-6", "route", "show", "table", "local");
+                        return local.contains("local fd09::1 ")
+                                && local.contains("local fd11:0:7::1 ");
+                    });
             Random random = new Random(SEED);
             for (int i = 0; i < PACKETS; i++) {
                 MemorySegment packet = arena.allocateFrom(ValueLayout.JAVA_BYTE, packet(random));
