@@ -174,8 +174,7 @@ class KeyRotationAgentsTest {
         }
     }
 
-    @Test
-    void waitsForAMemberWithoutTheCapabilityUntilItIsForgotten() throws IOException {
+    private void replaceCWithAnOldRelease() throws IOException {
         SavedNode old = c.saved();
         c.powerOff();
         NodeContent content = old.own().content();
@@ -190,6 +189,22 @@ class KeyRotationAgentsTest {
                                 old.identity(),
                                 old.cluster().id()));
         agents.pass(SECOND);
+    }
+
+    @Test
+    void clockThatWentBackRotatesTheKeyDespiteAMemberWithoutTheCapability() throws IOException {
+        replaceCWithAnOldRelease();
+        agents.pass(Duration.ofMinutes(1));
+        String before = a.key().publicKey();
+        a.host().setClock(-DAY);
+        a.restart();
+        agents.pass(Duration.ofMinutes(2));
+        assertNotEquals(before, a.key().publicKey());
+    }
+
+    @Test
+    void waitsForAMemberWithoutTheCapabilityUntilItIsForgotten() throws IOException {
+        replaceCWithAnOldRelease();
         String before = a.daemon().node().rotateKey().publicKey();
         a.restart();
         agents.pass(Duration.ofMinutes(3));
