@@ -117,7 +117,7 @@ package_tests() {
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
-    for scenario in fresh copied; do
+    for scenario in fresh copied packaged; do
         only_with_all check "package life cycle, $scenario" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
     done
 }

@@ -33,7 +33,7 @@ class RotationYearTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     void thirtyNodesEndFullyConnected() throws IOException {
         simulate(30);
     }

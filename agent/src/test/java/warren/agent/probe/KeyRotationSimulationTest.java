@@ -184,7 +184,7 @@ class KeyRotationSimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void twoHundredNodes() throws IOException {
         simulate(200);
