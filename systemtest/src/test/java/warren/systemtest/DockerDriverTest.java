@@ -120,6 +120,7 @@ final class DockerDriverTest {
         String found = docker.sh("hidden", "getent ahostsv4 hidden.warren.internal");
         assertTrue(found.startsWith(address("hidden") + " "), found);
         assertTrue(docker.sh("hidden", "ip route show scope link").contains("10.100.0.0/17"));
+        assertWhyReachesAnotherNodeFrom("hidden");
 
         sh("ip link set eth0 mtu 1400; ip route add default via 10.9.0.9");
         try {
@@ -128,6 +129,22 @@ final class DockerDriverTest {
                     () -> docker.sh("hidden", "cat /sys/class/net/eth0/mtu").equals("1320"));
         } finally {
             sh("ip route del default; ip link set eth0 mtu 1500");
+        }
+    }
+
+    private static void assertWhyReachesAnotherNodeFrom(String container) {
+        WarrenNode other = Dist.node(lan, "b", 2);
+        other.join(node);
+        try {
+            other.container("far", null);
+            Await.until(
+                    "far answers",
+                    () -> docker.exec(container, "ping", "-4", "-c1", "-W1", "far").exit() == 0);
+            var why = node.json("why", container, "far");
+            assertTrue(why.required("good").booleanValue(), why::toString);
+        } finally {
+            other.warren("leave", "--force").orFail();
+            other.machine().close();
         }
     }
 

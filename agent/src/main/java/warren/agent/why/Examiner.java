@@ -222,7 +222,7 @@ final class Examiner {
         Container from = source == null ? null : lookout.find(source);
         return from == null
                 ? reaches(target)
-                : parts.host().testInside(from.netns(), () -> reaches(target));
+                : parts.host().testInside(from.namespacePath(), () -> reaches(target));
     }
 
     private boolean reaches(IpAddress container) {

@@ -161,7 +161,7 @@ final class Lookout {
         return new SideChecks.ContainerSeen(
                 container.title(),
                 address.toString(),
-                container.netns().toString(),
+                container.namespacePath().toString(),
                 plugged,
                 plugged && parts.host().isAnswering(address, CONTAINER_PATIENCE));
     }
