@@ -104,9 +104,14 @@ final class NetworksSimulationTest {
         cluster.run(30 * SECOND);
         assertTrue(allHave(old, List.of()), cluster::explain);
 
+        // If no capable node is its ring neighbour, an upgraded node waits for a periodic
+        // comparison. Every 10 s, each of the four picks one of four peers, so all miss it with a
+        // probability of 0.32. Three minutes leave one chance in a billion.
         old.getFirst().advertise(Set.of(Capability.NETWORKS));
-        cluster.run(20 * SECOND);
-        assertTrue(allHave(old.subList(0, 1), List.of(BACK)), cluster::explain);
+        assertTrue(
+                cluster.runUntilTrue(180 * SECOND, () -> allHave(old.subList(0, 1), List.of(BACK)))
+                        >= 0,
+                cluster::explain);
     }
 
     @Test
