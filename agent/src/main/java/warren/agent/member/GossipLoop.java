@@ -87,12 +87,13 @@ public final class GossipLoop implements KeyPublisher {
     private volatile int unnamed;
     private volatile boolean namesCurrent;
     private volatile long heardNanos;
-    private final PeerEpochs peerEpochs = new PeerEpochs(this::view);
+    private final PeerEpochs peerEpochs;
 
     /// @param node as loaded or just created; its own record must have been saved
     public GossipLoop(
             Host host, SavedNode node, NodeFiles files, int port, MemberListener listener) {
         this.host = host;
+        this.peerEpochs = new PeerEpochs(this::view, host::nanoTime);
         this.heardNanos = host.nanoTime();
         this.loop = host.loop("gossip", this::duty);
         this.node = node;

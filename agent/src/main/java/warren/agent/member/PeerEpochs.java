@@ -4,6 +4,7 @@ package warren.agent.member;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,14 @@ import warren.cluster.node.NodeRecord;
 
 /// The epochs that members reported in an [EpochExchange], in either direction. Thread-safe.
 final class PeerEpochs implements EpochExchange.Peers {
-    private final Supplier<MembersView> view;
-    private final Map<NodeId, Integer> epochs = new ConcurrentHashMap<>();
+    private record Report(int epoch, long nanos) {}
 
-    PeerEpochs(Supplier<MembersView> view) {
+    private final Supplier<MembersView> view;
+    private final LongSupplier clock;
+    private final Map<NodeId, Report> epochs = new ConcurrentHashMap<>();
+
+    PeerEpochs(Supplier<MembersView> view, LongSupplier clock) {
+        this.clock = clock;
         this.view = view;
     }
 
@@ -30,16 +35,25 @@ final class PeerEpochs implements EpochExchange.Peers {
                 .toList();
     }
 
-    /// Keeps the highest number, so a replay changes nothing.
+    /// A lower number does not replace a current one, because it may be a replay.
     @Override
     public void reported(NodeId member, int epoch) {
-        epochs.merge(member, epoch, Math::max);
+        epochs.merge(
+                member,
+                new Report(epoch, clock.getAsLong()),
+                (old, next) -> isCurrent(old) && old.epoch() > epoch ? old : next);
         epochs.keySet()
                 .retainAll(members().stream().map(NodeRecord::id).collect(Collectors.toSet()));
     }
 
+    /// Null unless the member reported it recently: it may have left the cluster since.
     @Nullable Integer of(NodeId member) {
-        return epochs.get(member);
+        Report report = epochs.get(member);
+        return report != null && isCurrent(report) ? report.epoch() : null;
+    }
+
+    private boolean isCurrent(Report report) {
+        return clock.getAsLong() - report.nanos() < Refusals.VALID_NANOS;
     }
 
     void remove(NodeId member) {

@@ -29,16 +29,19 @@ import warren.control.Finding;
 /// Remembers refused join exchanges and decides what they prove. Thread-safe.
 ///
 /// Rejoining destroys a node's state, so only authenticated evidence excludes this node: a denial
-/// sealed under a secret that no evicted node holds, or an epoch that a member reported under its
-/// identity. The REFUSED frame is neither; an agent of any cluster sends it.
+/// sealed under a secret that is newer than every known eviction, or an epoch that a member
+/// reported under its identity. The REFUSED frame is neither; an agent of any cluster sends it.
 final class Refusals {
-    /// How long a refusal counts. Members that do not answer this node are asked more often.
-    private static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /// How long a refusal or an epoch counts. Members that do not answer are asked more often.
+    static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /// How many members `status` names.
     private static final int NAMED = 4;
 
     private static final String REJOIN = "run `warren leave --force` and `warren join -` to rejoin";
+
+    private static final String COMPARE =
+            "compare `warren peers` on both nodes, and rejoin the side that was cut off from the rest of the cluster";
 
     private record Unauthenticated(HostPort address, long nanos) {}
 
@@ -177,8 +180,7 @@ final class Refusals {
         if (lead(member) >= Epochs.KEPT) {
             return ProblemCode.SECRET_MISMATCH.of(
                     name + " is too many secret rotations ahead of this node" + epochs(member),
-                    "compare `warren peers` on both nodes, and rejoin the side that was cut off"
-                            + " from the rest of the cluster");
+                    COMPARE);
         }
         if (lead(member) <= -Epochs.KEPT
                 && Collections.disjoint(member.content().epochs(), gossip.standing().tags())) {
@@ -196,10 +198,8 @@ final class Refusals {
                 "the agent at %s rejects this node's cluster secrets, and has not proved that it is %s"
                         .formatted(refusal.address(), name),
                 ("run `warren status` on that host. If it no longer runs node %s and that"
-                                + " node is gone for good, run `warren forget %s`; otherwise compare"
-                                + " `warren secret status` on both nodes, and rejoin the one with"
-                                + " the lower epoch")
-                        .formatted(name, member.id()));
+                                + " node is gone for good, run `warren forget %s`; otherwise %s")
+                        .formatted(name, member.id(), COMPARE));
     }
 
     private static Finding incompatible(List<NodeRecord> members) {

@@ -121,6 +121,37 @@ final class OutdatedNodeTest {
     }
 
     @Test
+    void theEpochOfANodeThatHasSinceRejoinedExcludesNoOne() throws IOException {
+        Agents.Agent c = agents.join("c", a);
+        agents.pass(Duration.ofSeconds(5));
+        agents.divide();
+        rotate(b, 4);
+        agents.pass(SETTLE);
+        agents.unite();
+        agents.pass(SETTLE);
+        b.daemon().leave(new LeaveRequest(true));
+        b.daemon().join(new JoinRequest(invite(a), "b2", List.of()));
+        agents.pass(Duration.ofMinutes(6));
+
+        b.powerOff();
+        c.powerOff();
+        agents.pass(Duration.ofMinutes(1));
+        assertAdmits(a);
+    }
+
+    @Test
+    void anEvictedNodeThatRotatedOftenIsNotToldToWipeItsEvictor() throws IOException {
+        agents.divide();
+        a.daemon().node().evict(new NodeRequest("b"));
+        rotate(b, 6);
+        agents.unite();
+        agents.pass(SETTLE);
+
+        assertProblem(b, "secret-mismatch", "rejoin the side that was cut off");
+        assertAdmits(a);
+    }
+
+    @Test
     void neitherNodeIsExcludedIfBothRotatedEquallyOften() throws IOException {
         agents.divide();
         rotate(a, 4);
