@@ -2,12 +2,15 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.invitation.Redeemer;
 import warren.agent.member.JoinDialer;
+import warren.agent.member.Rejoiner;
 import warren.agent.store.NodeSettings;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinFailure;
@@ -35,23 +38,32 @@ final class RepeatedJoin {
         this.parts = node.parts();
     }
 
-    /// Returns false if the request is for another cluster, or is a token and no peer is missing.
+    /// Returns false if the request is for another cluster, or is a token that leads to no missing
+    /// peer.
     boolean run(JoinRequest request) throws IOException {
         Target target = target(request.token());
         if (!target.cluster().equals(parts.node.cluster().id())) {
             return false;
         }
-        List<HostPort> seeds = JoinSeeds.of(request.via(), target.seeds());
-        boolean reconnecting = request.via() != null || isDisconnected(target.issuer());
+        List<HostPort> seeds = new ArrayList<>(JoinSeeds.of(request.via(), target.seeds()));
+        seeds.removeAll(Rejoiner.addresses(parts.gossip.view().own()));
+        boolean reconnecting =
+                !seeds.isEmpty() && (request.via() != null || isDisconnected(target.issuer()));
         if (!reconnecting && target.issuer() == null) {
             return false;
         }
         requireSameSettings(request);
-        if (reconnecting) {
-            reconnect(seeds, target.issuer());
-        }
+        Set<NodeId> connected = alivePeers();
+        NodeId responder = reconnecting ? reconnect(seeds, target.issuer()) : null;
         node.answers().requireMember();
-        return true;
+        return target.issuer() != null || request.via() != null || !connected.contains(responder);
+    }
+
+    private Set<NodeId> alivePeers() {
+        return parts.gossip.view().members().stream()
+                .filter(it -> it.state() == MemberState.ALIVE)
+                .map(Member::id)
+                .collect(Collectors.toSet());
     }
 
     private static Target target(String text) throws RefusedException {
@@ -66,14 +78,11 @@ final class RepeatedJoin {
 
     /// Whether the issuer is not alive. A token names no node, so any missing peer counts.
     private boolean isDisconnected(@Nullable NodeId issuer) {
-        List<Member> members = parts.gossip.view().members();
         if (issuer == null) {
-            return members.stream()
+            return parts.gossip.view().members().stream()
                     .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
         }
-        return !issuer.equals(parts.node.identity().id())
-                && members.stream()
-                        .noneMatch(it -> it.id().equals(issuer) && it.state() == MemberState.ALIVE);
+        return !issuer.equals(parts.node.identity().id()) && !alivePeers().contains(issuer);
     }
 
     /// These options take effect only on a new node, so they must match what this one has.
@@ -105,19 +114,22 @@ final class RepeatedJoin {
         return new RefusedException(new Problem("this node has already joined " + how, hint));
     }
 
-    private void reconnect(List<HostPort> seeds, @Nullable NodeId issuer) throws IOException {
+    /// Returns the member that answered; null if none did and that is no error.
+    private @Nullable NodeId reconnect(List<HostPort> seeds, @Nullable NodeId issuer)
+            throws IOException {
         JoinDialer.Welcome welcome;
         try {
             welcome = parts.rejoiner.joinAt(seeds, issuer);
         } catch (JoinDialer.NotJoinedException e) {
             node.answers().requireMember();
             if (issuer != null && parts.settings.current().seeds().containsAll(seeds)) {
-                return; // a repeat, as from cloud-init: the agent keeps trying these addresses
+                return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
             throw new RefusedException(failure(e));
         }
         parts.reconciler.change(() -> saveSeeds(seeds));
         parts.reconciler.awaitTunnel(welcome.joined().responder());
+        return welcome.joined().responder().id();
     }
 
     private static Problem failure(JoinDialer.NotJoinedException e) {

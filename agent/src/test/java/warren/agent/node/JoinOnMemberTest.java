@@ -123,6 +123,25 @@ final class JoinOnMemberTest {
     }
 
     @Test
+    void stillRefusesATokenThatReachesOnlyConnectedPeers() throws IOException {
+        agents.join("c", a);
+        agents.pass(Duration.ofSeconds(5));
+        String token = a.daemon().node().token().token();
+        a.powerOff();
+        agents.pass(Duration.ofMinutes(1));
+        refusal("is a node of cluster", request(token, null));
+    }
+
+    @Test
+    void doesNotDialItsOwnAddressInAToken() throws IOException {
+        String token = a.daemon().node().token().token();
+        a.powerOff();
+        agents.pass(Duration.ofMinutes(1));
+        String error = refusal("cannot reconnect", request(token, null)).error();
+        assertFalse(error.contains(b.host().address() + ":"), error);
+    }
+
+    @Test
     void refusesOptionsThatItWouldIgnore() throws IOException {
         String invitation = invite();
         refusal("cannot be renamed", new JoinRequest(invitation, "c", List.of()));
