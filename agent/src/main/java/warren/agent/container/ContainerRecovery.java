@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -100,22 +101,21 @@ public final class ContainerRecovery {
 
     private List<Container> recoverContainers(Snapshot snapshot, @Nullable AddressPlan plan)
             throws IOException {
-        Set<String> links =
-                snapshot.links().stream()
-                        .filter(NodeNetwork::isContainerLink)
-                        .map(Link::name)
-                        .collect(Collectors.toSet());
+        List<Link> links = snapshot.links().stream().filter(NodeNetwork::isContainerLink).toList();
+        Set<String> names = links.stream().map(Link::name).collect(Collectors.toSet());
         boolean missing = directory.read(NodeFiles.CONTAINERS) == null;
-        List<Container> copy = readable(backup);
-        if (copy == null && !links.isEmpty() && hasClaims()) {
-            throw new ProblemException(
-                    StateProblems.containers(directory, missing, names(links, plan)), null);
-        }
-        // An older release does not update the copy, so it may list containers that are gone.
+        // An older release does not update the copy, so it may have too many or too few entries.
         List<Container> connected =
-                copy == null
-                        ? List.of()
-                        : copy.stream().filter(it -> links.contains(it.hostInterface())).toList();
+                Objects.requireNonNullElse(readable(backup), List.<Container>of()).stream()
+                        .filter(it -> names.contains(it.hostInterface()))
+                        .toList();
+        Set<String> listed =
+                connected.stream().map(Container::hostInterface).collect(Collectors.toSet());
+        // A link that is still down belongs to an attachment that did not complete.
+        if (hasClaims() && links.stream().anyMatch(it -> it.up() && !listed.contains(it.name()))) {
+            throw new ProblemException(
+                    StateProblems.containers(directory, missing, names(names, plan)), null);
+        }
         if (!missing || !connected.isEmpty()) {
             directory.write(NodeFiles.CONTAINERS, ContainerFile.encode(connected));
             logRebuilt(NodeFiles.CONTAINERS);

@@ -295,6 +295,19 @@ class LostStateTest {
         assertHealthy();
     }
 
+    /// As after a rollback to a release that does not update the copy.
+    @Test
+    void containersThatAnOutdatedCopyLacksAreNamedAndStayConnected() throws IOException {
+        a.daemon().close();
+        Files.delete(a.file("containers.json"));
+        Files.writeString(runtimeCopy(), "[]");
+        a.restart();
+        agents.pass(Duration.ofSeconds(5));
+
+        assertTrue(problem("containers.json").cause().endsWith("still connected: a"), problems());
+        assertEquals(List.of(), agents.unreachable());
+    }
+
     @ParameterizedTest
     @EnumSource
     void afterARebootTheContainerFileIsNotNeeded(Damage damage) throws IOException {
