@@ -22,8 +22,6 @@ public final class DnsQuery {
 
     private static final int OPT = 41;
     private static final int OPT_LENGTH = 11;
-    private static final int OPTION_HEADER = 4;
-    private static final int COOKIE = 10;
     private static final int CLASS_IN = 1;
     private static final int MAX_LABEL = 63;
     private static final int MAX_NAME = 255;
@@ -121,37 +119,25 @@ public final class DnsQuery {
         return DnsHeader.id(bytes);
     }
 
-    /// A copy of the message with another ID and without cookies (RFC 7873).
-    ///
-    /// A client sees one server. Once that has returned a cookie, c-ares discards its responses
-    /// without one, which would be all of Warren's own.
+    /// A copy of the message with another ID, and with its cookies as [DnsCookies] describes.
     byte[] forUpstream(int id) {
-        return DnsHeader.withId(withoutCookies(), id);
+        byte[] options = options();
+        byte[] kept = DnsCookies.forUpstream(options);
+        int start = bytes.length - options.length;
+        ByteBuffer out = ByteBuffer.allocate(start + kept.length).put(bytes, 0, start).put(kept);
+        if (kept.length != options.length) {
+            out.putShort(start - 2, (short) kept.length);
+        }
+        return DnsHeader.withId(out.array(), id);
     }
 
-    /// Leaves a message unchanged if its options are malformed, or if anything follows them, such
-    /// as
-    /// a signature.
-    private byte[] withoutCookies() {
-        int options = questionEnd + OPT_LENGTH;
-        if (!hasEdns() || options + DnsHeader.u16(bytes, options - 2) != bytes.length) {
-            return bytes;
-        }
-        ByteBuffer out = ByteBuffer.allocate(bytes.length).put(bytes, 0, options);
-        int at = options;
-        while (at < bytes.length) {
-            int left = bytes.length - at - OPTION_HEADER;
-            if (left < 0 || left < DnsHeader.u16(bytes, at + 2)) {
-                return bytes;
-            }
-            int length = OPTION_HEADER + DnsHeader.u16(bytes, at + 2);
-            if (DnsHeader.u16(bytes, at) != COOKIE) {
-                out.put(bytes, at, length);
-            }
-            at += length;
-        }
-        out.putShort(options - 2, (short) (out.position() - options));
-        return Arrays.copyOf(out.array(), out.position());
+    /// The data of the OPT record. Empty if anything follows it, such as a signature that covers
+    /// it.
+    private byte[] options() {
+        int start = questionEnd + OPT_LENGTH;
+        return hasEdns() && start + DnsHeader.u16(bytes, start - 2) == bytes.length
+                ? Arrays.copyOfRange(bytes, start, bytes.length)
+                : new byte[0];
     }
 
     /// The longest response that the client accepts.
@@ -200,7 +186,8 @@ public final class DnsQuery {
     private byte[] respond(int code, List<byte[]> records) {
         boolean edns = hasEdns();
         int limit = maxResponse();
-        int length = questionEnd + (edns ? OPT_LENGTH : 0);
+        byte[] cookie = DnsCookies.toEcho(options());
+        int length = questionEnd + (edns ? OPT_LENGTH + cookie.length : 0);
         int count = 0;
         while (count < records.size()
                 && length + RECORD_HEADER + records.get(count).length <= limit) {
@@ -221,7 +208,7 @@ public final class DnsQuery {
         }
         if (edns) {
             out.put((byte) 0).putShort((short) OPT).putShort((short) EDNS_SIZE);
-            out.putInt(0).putShort((short) 0);
+            out.putInt(0).putShort((short) cookie.length).put(cookie);
         }
         return out.array();
     }

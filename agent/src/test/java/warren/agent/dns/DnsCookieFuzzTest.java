@@ -12,7 +12,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Removing cookies from any query leaves its question and size limit intact.
 final class DnsCookieFuzzTest {
     static Stream<byte[]> seeds() {
-        return Stream.of("", DnsCookieTest.COOKIE, "000c0000" + DnsCookieTest.COOKIE + "000c000100")
+        return Stream.of(
+                        "",
+                        "000a0010" + "01".repeat(16),
+                        DnsCookieTest.COOKIE,
+                        "000c0000" + DnsCookieTest.COOKIE + "000c000100")
                 .map(DnsCookieTest::query);
     }
 
@@ -30,5 +34,6 @@ final class DnsCookieFuzzTest {
         assertEquals(query.type(), parsed.type());
         assertEquals(query.maxResponse(), parsed.maxResponse());
         assertArrayEquals(forwarded, parsed.forUpstream(1));
+        assertTrue(query.respond(DnsHeader.NOERROR).length <= query.maxResponse());
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.dns;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.names.Dns;
 
-/// Forwarded queries have no cookie, so no response has one.
+/// A client gets no server cookie through the agent, and one that it already has keeps working.
 class DnsCookieTest {
     static final String COOKIE = "000a00080102030405060708";
     private static final String CLIENT_SUBNET = "0008000700011800c00002";
@@ -53,6 +54,23 @@ class DnsCookieTest {
     })
     void onlyCookiesAreRemoved(String options, String kept) {
         assertArrayEquals(query(kept), forwarded(query(options)));
+    }
+
+    @Test
+    void aServerCookieIsForwardedAndEchoed() {
+        String learned = "000a0010" + "0102030405060708" + "1112131415161718";
+        byte[] query = query(PADDING + learned);
+        assertArrayEquals(query, forwarded(query));
+        String response =
+                HexFormat.of().formatHex(DnsQuery.parse(query, false).respond(DnsHeader.NOERROR));
+        assertTrue(response.endsWith("0014" + learned), response);
+    }
+
+    @Test
+    void aClientCookieAloneIsNotEchoed() {
+        assertArrayEquals(
+                DnsQuery.parse(query(""), false).respond(DnsHeader.NOERROR),
+                DnsQuery.parse(query(COOKIE), false).respond(DnsHeader.NOERROR));
     }
 
     @Test
