@@ -112,14 +112,14 @@ public final class Agent {
     private static <E extends Exception> void run(AgentConfig config, Tunnel tunnel, Visit<E> visit)
             throws IOException, E {
         Path run = privateDirectory(config.runDirectory());
-        try (AgentLock _ = AgentLock.take(run.resolve(ControlClient.LOCK));
+        try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK));
                 Daemon daemon =
                         new Daemon(
                                 new LinuxHost(tunnel),
                                 config,
                                 new NodeFiles(StateDirectory.open(config.stateDirectory())))) {
             daemon.start();
-            try (HttpApi _ = HttpApi.start(daemon, config.socket());
+            try (HttpApi _ = HttpApi.start(daemon, config.socket(), lock::restore);
                     Closeable _ = ActivatedSocket.start()) {
                 LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
                 visit.run();

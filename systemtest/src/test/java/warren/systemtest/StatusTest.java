@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
 import warren.control.PeerCount;
 import warren.control.Status;
 import warren.lab.Command;
@@ -116,5 +117,14 @@ final class StatusTest {
         a.machine().sh("cp -a /run/warren/saved/. /var/lib/warren");
         a.await("it runs", agent -> agent.status().state() == Status.State.JOINED);
         assertEquals(id, a.json("status").at("/node/id").asString());
+    }
+
+    @Test
+    @Order(4)
+    void anAgentRestoresItsSocketAndItsLock() {
+        a.machine().sh("rm /run/warren/*.lock " + ControlClient.SOCKET);
+        a.await("it answers again", agent -> agent.status() != null);
+        var teardown = a.warren("teardown");
+        assertTrue(teardown.err().contains("stop the agent first"), teardown::toString);
     }
 }

@@ -35,14 +35,16 @@ public final class HttpApi implements AutoCloseable {
     private final AgentApi agent;
     private final JsonServer server;
 
-    private HttpApi(AgentApi agent, Path socket) throws IOException {
+    private HttpApi(AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock)
+            throws IOException {
         this.agent = agent;
-        this.server = JsonServer.start(socket, this::route);
+        this.server = JsonServer.start(socket, this::route, restoreLock);
     }
 
     /// Starts to answer. The caller holds the node's lock, and the directory is private.
-    public static HttpApi start(AgentApi agent, Path socket) throws IOException {
-        return new HttpApi(agent, socket);
+    public static HttpApi start(AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock)
+            throws IOException {
+        return new HttpApi(agent, socket, restoreLock);
     }
 
     @Override

@@ -44,7 +44,13 @@ public final class JsonServer implements AutoCloseable {
     private static final Http1Config ANY_HOST =
             Http1Config.builder().validateRequestHostHeader(false).build();
 
+    /// Runs before the socket is recreated, once its directory exists.
+    public interface BeforeRestore {
+        void run() throws IOException;
+    }
+
     private final Path socket;
+    private final BeforeRestore beforeRestore;
     private final Consumer<HttpRouting.Builder> routing;
     private final AtomicInteger running = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -53,7 +59,10 @@ public final class JsonServer implements AutoCloseable {
     private WebServer server;
     private boolean failing;
 
-    private JsonServer(Path socket, Consumer<HttpRouting.Builder> routing) throws IOException {
+    private JsonServer(
+            Path socket, Consumer<HttpRouting.Builder> routing, BeforeRestore beforeRestore)
+            throws IOException {
+        this.beforeRestore = beforeRestore;
         this.socket = socket;
         this.routing = routing;
         this.server = listen();
@@ -64,8 +73,14 @@ public final class JsonServer implements AutoCloseable {
     /// protects the socket.
     public static JsonServer start(Path socket, Consumer<HttpRouting.Builder> routing)
             throws IOException {
+        return start(socket, routing, () -> {});
+    }
+
+    static JsonServer start(
+            Path socket, Consumer<HttpRouting.Builder> routing, BeforeRestore beforeRestore)
+            throws IOException {
         Files.deleteIfExists(socket);
-        JsonServer server = new JsonServer(socket, routing);
+        JsonServer server = new JsonServer(socket, routing, beforeRestore);
         Thread.ofVirtual().name("socket-check").start(server::watchSocket);
         return server;
     }
@@ -120,6 +135,7 @@ public final class JsonServer implements AutoCloseable {
                     Objects.requireNonNull(socket.toAbsolutePath().getParent()),
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
+            beforeRestore.run();
             server = listen();
             failing = false;
             LOG.log(Level.WARNING, "recreated the deleted socket {0}", socket);

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// Ensures that only one agent runs on a node. The kernel releases the lock when the process ends,
 /// however it ends.
 public final class AgentLock implements AutoCloseable {
-    private final FileChannel channel;
+    private final Path file;
+    private FileChannel channel; // guarded by this
 
-    private AgentLock(FileChannel channel) {
+    private AgentLock(Path file, FileChannel channel) {
+        this.file = file;
         this.channel = channel;
     }
 
@@ -39,10 +41,19 @@ public final class AgentLock implements AutoCloseable {
             channel.truncate(0);
             String pid = Long.toString(ProcessHandle.current().pid());
             channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)));
-            return new AgentLock(channel);
+            return new AgentLock(file, channel);
         } catch (IOException e) {
             channel.close();
             throw e;
+        }
+    }
+
+    /// Takes the lock again if its file was deleted, since other processes would find it free.
+    public synchronized void restore() throws IOException {
+        if (Files.notExists(file)) {
+            FileChannel deleted = channel;
+            channel = take(file).channel;
+            deleted.close();
         }
     }
 
@@ -58,7 +69,7 @@ public final class AgentLock implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         channel.close();
     }
 }

@@ -68,7 +68,7 @@ class HttpApiTest {
     void start() throws IOException {
         socket = directory.resolve("agent.sock");
         Files.writeString(socket, "stale");
-        api = HttpApi.start(node, socket);
+        api = HttpApi.start(node, socket, () -> {});
     }
 
     @AfterEach
