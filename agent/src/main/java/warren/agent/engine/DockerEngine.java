@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
+import warren.agent.container.Container;
 import warren.agent.host.Host;
 import warren.agent.loop.Loop;
 import warren.agent.member.NetworkReplica;
@@ -153,6 +154,22 @@ public final class DockerEngine implements AutoCloseable {
                                 "Docker is enabled on this node, but is not running",
                                 "start Docker"))
                 : List.of();
+    }
+
+    /// Without its marker the Docker driver is not served. Docker's containers stay connected, but
+    /// cannot be restarted.
+    public List<Finding> markerProblems(List<Container> attached) {
+        Path marker = files.directory().path(NodeFiles.DOCKER);
+        // Only Docker attaches containers without identifying their namespace.
+        if (attached.stream().noneMatch(it -> it.namespace() == null) || Files.exists(marker)) {
+            return List.of();
+        }
+        return List.of(
+                ProblemCode.STATE_MISSING
+                        .of(
+                                "Docker containers are attached, but " + marker + " is missing",
+                                "enable Docker again")
+                        .withCommand("warren docker enable"));
     }
 
     private void tell(Consumer<DockerWatch> message) {

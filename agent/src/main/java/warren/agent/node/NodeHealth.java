@@ -131,7 +131,7 @@ final class NodeHealth {
 
     private List<Finding> containers() {
         return Stream.of(
-                        StateRepair.problems(parts.files, parts.reconciler.attached()),
+                        parts.docker.markerProblems(parts.reconciler.attached()),
                         parts.docker.problems(),
                         parts.cni.problems(),
                         parts.networks.problems(),
