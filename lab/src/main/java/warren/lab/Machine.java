@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// A machine made of namespaces, with its own processes, mounts and network, and its own `/run`,
 /// `/etc` and `/var/lib`. `/etc` and `/var/lib` start with links to the host's files, which are
-/// read-only here. Warren's directories are empty, and CNI's are missing. All other files are the
+/// read-only here. Warren's directories are empty, and CNI's and Docker's are missing. All other
+/// files are the
 /// host's.
 ///
 /// The machine's first process ends when its standard input is closed, at the latest with this JVM.
@@ -26,7 +27,7 @@ public final class Machine implements AutoCloseable {
               mount --rbind "$1" "/run/host$1"
               mount -o remount,bind,ro "/run/host$1"
               mount -t tmpfs -o mode=0755 warren-lab "$1"
-              find "/run/host$1" -mindepth 1 -maxdepth 1 ! -name warren ! -name cni ! -type l -exec ln -s -t "$1" {} +
+              find "/run/host$1" -mindepth 1 -maxdepth 1 ! -name warren ! -name cni ! -name docker ! -type l -exec ln -s -t "$1" {} +
               find "/run/host$1" -mindepth 1 -maxdepth 1 -type l -exec cp -a -t "$1" {} +
             }
             mount -t tmpfs -o mode=0755 warren-lab /run

@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.lab.Await;
 import warren.lab.Command;
+import warren.lab.Machine;
 
 /// `warren demo`: its claims hold, and it leaves nothing behind.
 @Tag("root")
@@ -93,7 +94,11 @@ final class DemoTest {
 
     @Test
     void leavesNothingWhenInterrupted() throws Exception {
-        interruptAt("The cluster");
+        // A container that mounts the same path must not keep the demo's directory in place.
+        try (Machine container = new Machine("container")) {
+            container.sh("mount -t tmpfs other /etc/warren");
+            interruptAt("The cluster");
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The directories that make a node. Each node mounts its own file system over them in its
@@ -88,12 +89,22 @@ final class PrivatePlaces {
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
-                if (mounts(process).contains(" " + place + " ")) {
+                if (mounts(process).contains(" " + place + " ") && hasOurParent(process, place)) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /// A container has the same paths, in directories of its own.
+    private static boolean hasOurParent(Path process, Path place) {
+        Path parent = Objects.requireNonNull(place.getParent());
+        try {
+            return Files.isSameFile(process.resolve("root" + parent), parent);
+        } catch (IOException _) {
+            return false; // the process has ended
+        }
     }
 
     private static String mounts(Path process) {
