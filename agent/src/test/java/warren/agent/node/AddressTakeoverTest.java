@@ -138,9 +138,10 @@ class AddressTakeoverTest {
         assertStable(b);
     }
 
+    /// Other changes are normal: a dead peer's routes follow the MTU of each path that is tried.
     private void assertStable(Agent node) {
-        int changes = node.host().kernel().changes();
+        int reroutes = node.host().kernel().reroutes();
         agents.pass(Duration.ofSeconds(35));
-        assertEquals(changes, node.host().kernel().changes(), "the routes keep changing");
+        assertEquals(reroutes, node.host().kernel().reroutes(), "a route keeps moving");
     }
 }
