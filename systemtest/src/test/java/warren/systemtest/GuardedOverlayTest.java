@@ -307,6 +307,29 @@ final class GuardedOverlayTest {
         assertEquals(24, clear.stop(_ -> true).length, "the capture holds packets");
     }
 
+    /// Masquerading skips packets that conntrack does not track.
+    @Test
+    void anUntrackedPacketDoesNotLeaveWithItsOverlayAddress() {
+        Capture clear = new Capture(lan, "net 10.100.0.0/16");
+        a.machine()
+                .sh(
+                        """
+                nft 'add table ip untracked
+                     add chain ip untracked out { type filter hook output priority -300; }
+                     add rule ip untracked out ip daddr 10.9.0.9 notrack'
+                """);
+        try {
+            String own =
+                    a.machine()
+                            .sh("ip -4 -brief address show wg0 | grep -o '10[.]100[.0-9]*'")
+                            .strip();
+            a.machine().run("ping", "-c1", SOON, "-I", own, "10.9.0.9");
+        } finally {
+            a.machine().sh("nft delete table ip untracked");
+        }
+        assertEquals(24, clear.stop(_ -> true).length, "the capture holds packets");
+    }
+
     private static Running pinging(String command) {
         return a.machine().start(a.machine().file("/run/pings.log"), command.split(" "));
     }

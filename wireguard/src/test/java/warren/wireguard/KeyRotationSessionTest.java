@@ -74,6 +74,20 @@ class KeyRotationSessionTest {
     }
 
     @Test
+    void aSupersededSessionClosesOnceThePeerHasMovedOn() {
+        TestNode.Wire delayed = pair.sendFromBWire();
+        pair.at(TestPair.SECOND);
+        follow(pair.a, pair.b.key());
+        pair.deliver();
+        pair.at(2 * TestPair.SECOND);
+        follow(pair.b, pair.a.key());
+        pair.deliver();
+
+        pair.a.receive(delayed);
+        assertEquals(1, pair.a.drops(Drop.UNKNOWN_INDEX));
+    }
+
+    @Test
     void onlyAHandshakeWithTheNewKeyCounts() {
         pair.at(1_000_000_000);
         follow(pair.a, pair.b.key());
