@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `ctr` searches only `/opt/cni/bin`, so Warren has to create it. nerdctl uses only the first
 /// directory that exists, and that one comes first. So if it has nothing but Warren's links, it
-/// also
-/// gets a link to every plugin that it hides, and it is deleted with them.
+/// also gets a link to every plugin that it hides, and it is deleted with them.
 final class PluginDirectories {
     private static final String PRIMARY = "opt/cni/bin";
 
@@ -154,8 +153,7 @@ final class PluginDirectories {
     }
 
     /// Earlier releases linked the chained plugins without the mark. Such links count as Warren's
-    /// if
-    /// its plugin is next to them, unless an operator has linked other plugins in the same way.
+    /// if its plugin is next to them, unless an operator has linked other plugins in the same way.
     private List<Path> ownLinks(Path directory) throws IOException {
         List<Path> own = new ArrayList<>();
         List<Path> unmarked = new ArrayList<>();

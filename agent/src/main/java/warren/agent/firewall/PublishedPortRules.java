@@ -24,14 +24,12 @@ public record PublishedPortRules(IpAddress address, IpPrefix overlay, Set<Port> 
 
     private static final String TABLE = "warren_ports";
 
-    /// A socket on the original address, or on all addresses, takes precedence. `socket
-    /// transparent`
-    /// matches only if there is one.
+    /// A socket on the original address, or on all addresses, takes precedence.
+    /// `socket transparent` matches only if there is one.
     ///
     /// A redirected packet that finds no socket either is rejected before conntrack confirms its
     /// entry. Otherwise a UDP client that started early would stay redirected, and never hear from
-    /// a
-    /// server on another address. It is forwarded only after `docker network disconnect`.
+    /// a server on another address. It is forwarded only after `docker network disconnect`.
     private static final String SCRIPT =
             """
             table ip $table {

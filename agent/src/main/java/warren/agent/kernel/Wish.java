@@ -50,8 +50,7 @@ public record Wish(
         final List<VxlanPeer> peers = new ArrayList<>();
 
         /// Of two routes with the same destination and metric, keeps the later one. The kernel
-        /// holds
-        /// only one, so each pass would replace one with the other.
+        /// holds only one, so each pass would replace one with the other.
         Wish build() {
             record Key(IpPrefix destination, int priority) {}
             Map<Key, Route> unique = new LinkedHashMap<>();

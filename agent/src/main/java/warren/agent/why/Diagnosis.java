@@ -132,8 +132,7 @@ record Diagnosis(
     }
 
     /// The steps of one end. It reports drops at the tunnel's port as bad, but they are only if
-    /// they
-    /// explain a silent peer.
+    /// they explain a silent peer.
     ///
     /// @param other the name of the node at the other end
     private List<Step> steps(PathSide side, String other) {
