@@ -125,14 +125,16 @@ final class Refusals {
         return null;
     }
 
-    /// The members with which this node has found no common secret.
+    /// The members with which this node has found no common secret, unless their host has rejoined.
     Set<NodeRecord> apart() throws IOException {
         Set<NodeRecord> apart = new HashSet<>(gossip.apart());
-        for (Member member : gossip.view().members()) {
+        MembersView view = gossip.view();
+        for (Member member : view.members()) {
             NodeRecord record = member.record();
             if (member.state().isListed()
                     && (hasRefused(record)
-                            || (member.state() != MemberState.ALIVE && specific(record) != null))) {
+                            || (member.state() != MemberState.ALIVE && specific(record) != null))
+                    && new SharedAddresses(view, member).successor() == null) {
                 apart.add(record);
             }
         }

@@ -49,7 +49,7 @@ public final class Mistaken {
                         + name
                         + ": "
                         + String.join(", ", ids.stream().map(NodeId::toString).toList()),
-                "refer to them by ID, or have one leave and join with another --name");
+                "if one is the former identity of a host that joined again, `warren forget` it by ID; otherwise refer to them by ID, or have one leave and join with another --name");
     }
 
     /// Identities that two machines use at once.

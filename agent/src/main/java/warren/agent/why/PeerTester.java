@@ -24,6 +24,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.member.MembersView;
 import warren.agent.member.Rejoiner;
+import warren.agent.member.SharedAddresses;
 import warren.agent.path.PublicAddresses;
 import warren.agent.problem.ProblemCode;
 import warren.agent.tunnel.PeerWatch;

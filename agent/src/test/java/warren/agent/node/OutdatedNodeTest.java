@@ -60,6 +60,19 @@ final class OutdatedNodeTest {
     }
 
     @Test
+    void theAdviceEndsOnceTheNodeHasRejoined() throws IOException {
+        b.powerOff();
+        rotate(a, 4);
+        b.restart();
+        agents.pass(SETTLE);
+        b.daemon().leave(new LeaveRequest(true));
+        b.daemon().join(new JoinRequest(invite(a), "b", List.of()));
+
+        String problems = a.daemon().status().problems().toString();
+        assertFalse(problems.contains("must rejoin"), problems);
+    }
+
+    @Test
     void aNodeThatMissedThreeRotationsReturns() throws IOException {
         b.powerOff();
         rotate(a, 3);

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.why;
+package warren.agent.member;
 
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.member.MembersView;
-import warren.agent.member.Rejoiner;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 
 /// Compares a silent peer's addresses with the signed records of the nodes that are alive. Pure.
-record SharedAddresses(MembersView view, Member peer) {
+public record SharedAddresses(MembersView view, Member peer) {
     /// Whether another node accepts joins there, so that a connection proves nothing about the
     /// peer.
-    boolean isAnothers(HostPort joinAddress) {
+    public boolean isAnothers(HostPort joinAddress) {
         return others().anyMatch(other -> Rejoiner.addresses(other).contains(joinAddress));
     }
 
@@ -23,7 +21,7 @@ record SharedAddresses(MembersView view, Member peer) {
     ///
     /// One common endpoint is not enough, because sites reuse private addresses. IPv6 addresses
     /// often change with a reinstallation, so they count only if there are no others.
-    @Nullable NodeRecord successor() {
+    public @Nullable NodeRecord successor() {
         List<HostPort> all = peer.record().content().endpoints();
         List<HostPort> stable =
                 all.stream().filter(each -> !each.isLiteral() || each.address().isV4()).toList();
