@@ -48,7 +48,8 @@ class AddressTakeoverTest {
 
         RefusedException refused = assertThrows(RefusedException.class, () -> attach(b, FIXED));
         assertEquals("10.100.0.5 belongs to node a, which is dead", refused.problem().error());
-        assertTrue(String.valueOf(refused.problem().hint()).contains("`warren forget a`"));
+        String id = a.saved().identity().id().toString(); // b might have the same name
+        assertTrue(String.valueOf(refused.problem().hint()).contains("`warren forget " + id + "`"));
 
         b.daemon().node().forget(new NodeRequest("a"));
         attach(b, FIXED);

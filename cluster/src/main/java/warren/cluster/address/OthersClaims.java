@@ -117,13 +117,9 @@ final class OthersClaims {
         if (isPresent(member)) {
             return new AddressPlan.Allocation.Refused(address + " is in use on node " + name, null);
         }
-        boolean unique =
-                members.stream().filter(it -> it.record().name().equals(name)).count() == 1;
         return new AddressPlan.Allocation.Refused(
                 address + " belongs to node " + name + ", which is dead",
-                "to release that node's addresses, run `warren forget "
-                        + (unique ? name : holder)
-                        + "`");
+                "to release that node's addresses, run `warren forget " + holder + "`");
     }
 
     private static boolean isPresent(Member member) {
