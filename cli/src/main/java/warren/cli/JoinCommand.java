@@ -68,11 +68,15 @@ final class JoinCommand {
             console.out().println(membership.jsonText());
         } else {
             if (membership.alreadyMember()) {
-                console.out().println("This node is already a member; no invitation was used up.");
+                console.out()
+                        .println(
+                                "This node is already a member; no invitation was used up. `warren status` shows its connections.");
             }
             MembershipText.print(membership, console.out());
         }
-        warn(console);
+        if (!membership.alreadyMember()) { // after a reconnection, peers take seconds to answer
+            warn(console);
+        }
         return Exit.DONE;
     }
 

@@ -191,6 +191,16 @@ final class CommandsTest {
     }
 
     @Test
+    void joinOnAMemberDoesNotReportProblemsFromBeforeTheReconnection() {
+        agent.answer("/v1/join", 200, MEMBERSHIP.replace("Member\":false", "Member\":true"));
+        agent.answer(
+                "/v1/status", 200, Status.uninitialised(List.of("a has not answered")).jsonText());
+        stdin = TOKEN;
+        assertEquals(0, warren("join", "-"));
+        assertEquals("", err());
+    }
+
+    @Test
     void forgetPrintsTheForgottenNode() {
         agent.answer("/v1/forget", 200, "{\"name\":\"old\",\"id\":\"0f\"}");
         assertEquals(0, warren("forget", "old"));
