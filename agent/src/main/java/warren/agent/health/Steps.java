@@ -12,7 +12,8 @@ import warren.control.Step;
 /// understand.
 public final class Steps {
     /// Claims no more than the counters show: they do not cover the ports for joins and relays.
-    public static final String NO_DROPS = "no drops of tunnel or container traffic were counted";
+    public static final String NO_DROPS =
+            "no recent drops of tunnel or container traffic were counted";
 
     /// Older agents decide by these subjects what a step can explain.
     private static final Map<String, ProblemCode> SUBJECTS =

@@ -45,6 +45,9 @@ public record NodeSettings(
     public static NodeSettings parse(byte[] json) {
         try {
             JsonNode tree = JsonMapper.shared().readTree(json);
+            if (tree.isMissingNode()) {
+                throw new IllegalArgumentException("it is empty");
+            }
             return new NodeSettings(
                     tree.required("name").stringValue(),
                     hostPorts(tree.required("endpoints")),

@@ -16,7 +16,8 @@ public final class StateProblems {
     private static final String COPY =
             "restore it, or copy it from another node of this cluster, and the agent resumes"
                     + " automatically";
-    private static final String RESET = "reset this node with `warren leave --force`";
+    private static final String RESET =
+            "reset this node with `warren leave --force` and join again";
 
     static final String UNIQUE = RESTORE + "; without a backup, " + RESET;
     static final String SHARED = COPY;
