@@ -102,6 +102,14 @@ final class FaultLab implements AutoCloseable {
         }
     }
 
+    /// Wipes `c` without a leave, and joins it again with the same name and address.
+    void reinstallC() {
+        c.machine().reboot();
+        c.machine().sh("rm -rf /var/lib/warren/*");
+        c.startAgent();
+        rejoin(c, "c");
+    }
+
     @Override
     public void close() {
         if (docker != null) {

@@ -234,13 +234,7 @@ final class Faults {
                                 upstream("iifname port2 drop").then(onB(LEAVE)).then(OPEN_UPSTREAM))
                         .remedy("warren forget b", onA("warren forget b"))
                         .cleanup(lab -> lab.rejoin(lab.b, "b")),
-                fault(
-                                "reinstalled",
-                                "peer-replaced",
-                                upstream("iifname port3 drop")
-                                        .then(onC(LEAVE))
-                                        .then(OPEN_UPSTREAM)
-                                        .then(lab -> lab.rejoin(lab.c, "c")))
+                fault("reinstalled", "peer-replaced", FaultLab::reinstallC)
                         .remedy("now has its address", Faults::forgetAsPrinted)
                         .related("duplicate-name"),
                 // An evicted node calls members at random, so a must be the only one.
