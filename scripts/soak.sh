@@ -50,11 +50,11 @@ soak_large() {
     # shellcheck disable=SC2034 # maven_tests reads it
     local excluded_tags=() classes
     classes=$(for module in $(all_modules); do
-        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes)"'
+        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups)"'
     done | paste -sd,)
     rm -rf "$root"/*/target/surefire-reports
     step Maven maven_tests -Dtest="$classes" -Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.paths=100 -Dwarren.nats=2 \
-        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10
+        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10 -Dwarren.lookups=100000
     record_reports '' "$root"/*/target/surefire-reports/TEST-*.xml
 }
 

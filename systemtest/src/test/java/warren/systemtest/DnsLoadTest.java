@@ -25,9 +25,9 @@ import warren.lab.UpstreamDns;
 @Tag("long")
 final class DnsLoadTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
-    private static final int LOOKUPS = 100_000;
+    private static final int LOOKUPS = Integer.getInteger("warren.lookups", 10_000);
     private static final int BATCH = 2_500;
-    private static final int CONTAINERS = 100;
+    private static final int CONTAINERS = Integer.getInteger("warren.containers", 25);
 
     @AutoClose private final DockerCluster cluster = new DockerCluster(Dist.launcher());
     @AutoClose private final UpstreamDns upstream = Upstreams.onGateway(cluster);
