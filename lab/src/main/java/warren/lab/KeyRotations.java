@@ -27,11 +27,14 @@ public final class KeyRotations {
                                 KeyStatus key = agent.key();
                                 return !key.rotating() && !key.publicKey().equals(old);
                             });
-                    String inUse = node.machine().sh("wg show wg0 public-key").strip();
-                    if (!inUse.equals(node.ask(ControlClient::key).publicKey())) {
-                        throw new LabException(
-                                node.machine().name() + ": the device has the key " + inUse);
-                    }
+                    // The agent publishes the key before the same pass writes it to the device.
+                    node.await(
+                            "its device has the new key",
+                            agent ->
+                                    node.machine()
+                                            .sh("wg show wg0 public-key")
+                                            .strip()
+                                            .equals(agent.key().publicKey()));
                 });
     }
 }
