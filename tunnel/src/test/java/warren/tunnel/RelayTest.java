@@ -74,7 +74,7 @@ class RelayTest {
         pair.relaying.signal("KILL");
         pair.startRelay();
         assertEquals(0, pings.waitFor());
-        assertTrue(pair.a.log("pings").contains("icmp_seq=200 "), pair.a.log("pings"));
+        pair.awaitPings(); // on a busy host, the relay may start after the last of those
         assertEquals(handshakes, pair.a.run("wg show wtn0 latest-handshakes"));
     }
 
