@@ -31,7 +31,9 @@ final class DnsUpgradeTest {
         deployment.start(
                 cluster.onB, "db", "--network=warren --hostname=broker1 --network-alias=sql");
         awaitAnswer("sql @169.254.1.1", "<db>");
-        assertEquals("NXDOMAIN", deployment.dig("client", "broker1"));
+        // The old release resolves a container's host name only with Docker 20.10.
+        boolean oldDocker = "20.10".equals(System.getProperty("warren.docker"));
+        assertEquals(oldDocker ? "<db>" : "NXDOMAIN", deployment.dig("client", "broker1"));
 
         cluster.a.upgrade(Dist.launcher());
         awaitAnswer("sql", "<db>");
