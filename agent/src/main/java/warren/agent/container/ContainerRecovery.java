@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
+import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
@@ -135,13 +136,8 @@ public final class ContainerRecovery {
                                                     .hostInterface(),
                                             name));
         }
-        int more = links.size() - NAMES_SHOWN;
-        return links.stream()
-                        .map(link -> byLink.getOrDefault(link, link))
-                        .sorted()
-                        .limit(NAMES_SHOWN)
-                        .collect(Collectors.joining(", "))
-                + (more > 0 ? " and " + more + " more" : "");
+        return NameList.of(
+                links.stream().map(link -> byLink.getOrDefault(link, link)).toList(), NAMES_SHOWN);
     }
 
     private void logRebuilt(String name) {

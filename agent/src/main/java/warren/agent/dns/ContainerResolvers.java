@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.ContainerDnsRules;
+import warren.agent.problem.NameList;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
@@ -254,10 +255,7 @@ final class ContainerResolvers {
                 (reason, names) ->
                         problems.add(
                                 "cannot set up DNS in container "
-                                        + names.getFirst()
-                                        + (names.size() > 1
-                                                ? " and " + (names.size() - 1) + " more"
-                                                : "")
+                                        + NameList.of(names, 1)
                                         + ": "
                                         + reason));
         return problems;

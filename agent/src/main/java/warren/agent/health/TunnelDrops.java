@@ -2,6 +2,7 @@
 package warren.agent.health;
 
 import java.util.List;
+import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
@@ -14,11 +15,10 @@ public final class TunnelDrops {
 
     /// @param relayed the names of the peers that the dropping node reaches only through a relay
     public static Finding relaying(Finding drops, List<String> relayed) {
-        String names = String.join(", ", relayed.stream().limit(NAMED).toList());
-        String more = relayed.size() > NAMED ? " and " + (relayed.size() - NAMED) + " more" : "";
+        String names = NameList.of(relayed, NAMED);
         return new Finding(
                 ProblemCode.FIREWALL_FORCES_RELAY.label(),
-                drops.cause() + ", and traffic with " + names + more + " needs a relay",
+                drops.cause() + ", and traffic with " + names + " needs a relay",
                 drops.remedy(),
                 drops.command(),
                 drops.node());

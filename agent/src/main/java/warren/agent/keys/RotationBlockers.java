@@ -6,10 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
+import warren.agent.problem.NameList;
 import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeId;
@@ -42,7 +42,7 @@ final class RotationBlockers {
                         .toList();
         if (!older.isEmpty()) {
             return "the key-rotation capability is missing on "
-                    + list(older)
+                    + NameList.of(older, NAMED)
                     + "; upgrade Warren or make room in a full node record there, or run `warren forget NODE` for a node that is gone";
         }
         return RecordBudget.fitsNextKey(view.own().content())
@@ -68,7 +68,7 @@ final class RotationBlockers {
         return unconfirmed.isEmpty()
                 ? null
                 : "no confirmation of the next key from "
-                        + list(unconfirmed)
+                        + NameList.of(unconfirmed, NAMED)
                         + "; check that the agent runs there, and on any relay in between";
     }
 
@@ -76,10 +76,5 @@ final class RotationBlockers {
         return contact != null
                 && contact.rxBytes() > 0
                 && Duration.between(contact.sinceNews(), now).abs().compareTo(ACTIVE) < 0;
-    }
-
-    private static String list(List<String> names) {
-        String first = names.stream().sorted().limit(NAMED).collect(Collectors.joining(", "));
-        return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
     }
 }

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
@@ -205,13 +205,8 @@ final class Refusals {
     }
 
     private static Finding incompatible(List<NodeRecord> members) {
-        int more = members.size() - NAMED;
         return ProblemCode.SECRET_MISMATCH.of(
-                members.stream()
-                                .limit(NAMED)
-                                .map(NodeRecord::name)
-                                .collect(Collectors.joining(", "))
-                        + (more > 0 ? ", " + more + " more" : "")
+                NameList.of(members.stream().map(NodeRecord::name).toList(), NAMED)
                         + " and this node have incompatible cluster secrets",
                 "decide which side to keep; on the nodes of the other side, " + REJOIN);
     }

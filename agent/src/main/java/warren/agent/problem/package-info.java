@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The codes of the problems that a node can report.
+/// The codes and wording of the problems that a node can report.
 @NullMarked
 package warren.agent.problem;
 
