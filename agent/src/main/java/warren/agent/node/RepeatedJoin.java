@@ -47,16 +47,35 @@ final class RepeatedJoin {
         }
         List<HostPort> seeds = new ArrayList<>(JoinSeeds.of(request.via(), target.seeds()));
         seeds.removeAll(Rejoiner.addresses(parts.gossip.view().own()));
-        boolean reconnecting =
-                !seeds.isEmpty() && (request.via() != null || isDisconnected(target.issuer()));
-        if (!reconnecting && target.issuer() == null) {
+        NodeId issuer = target.issuer();
+        if (issuer == null) {
+            return withToken(request, seeds);
+        }
+        withInvitation(request, seeds, issuer);
+        return true;
+    }
+
+    private void withInvitation(JoinRequest request, List<HostPort> seeds, NodeId issuer)
+            throws IOException {
+        requireSameSettings(request);
+        boolean connected =
+                issuer.equals(parts.node.identity().id()) || alivePeers().contains(issuer);
+        if (!seeds.isEmpty() && (request.via() != null || !connected)) {
+            reconnect(seeds, issuer);
+        }
+        node.answers().requireMember();
+    }
+
+    /// A token names no node, so any missing peer is a reason to try its addresses.
+    private boolean withToken(JoinRequest request, List<HostPort> seeds) throws IOException {
+        if (seeds.isEmpty() || (request.via() == null && !isAnyPeerMissing())) {
             return false;
         }
         requireSameSettings(request);
         Set<NodeId> connected = alivePeers();
-        NodeId responder = reconnecting ? reconnect(seeds, target.issuer()) : null;
+        NodeId responder = reconnect(seeds, null);
         node.answers().requireMember();
-        return target.issuer() != null || request.via() != null || !connected.contains(responder);
+        return request.via() != null || !connected.contains(responder);
     }
 
     private Set<NodeId> alivePeers() {
@@ -76,13 +95,9 @@ final class RepeatedJoin {
         return new Target(token.cluster(), token.seeds(), null);
     }
 
-    /// Whether the issuer is not alive. A token names no node, so any missing peer counts.
-    private boolean isDisconnected(@Nullable NodeId issuer) {
-        if (issuer == null) {
-            return parts.gossip.view().members().stream()
-                    .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
-        }
-        return !issuer.equals(parts.node.identity().id()) && !alivePeers().contains(issuer);
+    private boolean isAnyPeerMissing() {
+        return parts.gossip.view().members().stream()
+                .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
     }
 
     /// These options take effect only on a new node, so they must match what this one has.
