@@ -46,8 +46,7 @@ record EngineChecks(DockerCluster cluster, Deployment deployment) {
     }
 
     /// Between two containers without Docker's second interface, isolation also applies to
-    /// published
-    /// ports.
+    /// published ports.
     void anIsolatedContainerReachesOnlyDockersPublishedPorts() {
         cluster.a.container("isolated", "10.100.200.0/24");
         List<String> ports =

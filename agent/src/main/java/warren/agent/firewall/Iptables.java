@@ -185,9 +185,8 @@ record Iptables(String program) {
     }
 
     /// The rules of the chains that matter here. iptables-nft cannot list a table in which any
-    /// chain
-    /// has a native nftables rule, as Tailscale writes them, so it is then asked chain by chain. An
-    /// unreadable chain is left alone, and [DropMonitor] reports if it drops packets.
+    /// chain has a native nftables rule, as Tailscale writes them, so it is then asked chain by
+    /// chain. An unreadable chain is left alone, and [DropMonitor] reports if it drops packets.
     private List<String> list() throws IOException {
         try {
             return Tool.run("", installed(), "-w", "-S").lines().toList();

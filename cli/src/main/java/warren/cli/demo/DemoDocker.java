@@ -102,8 +102,7 @@ final class DemoDocker {
     }
 
     /// Control groups belong to the host, and can be removed once their processes have ended. A
-    /// busy
-    /// group stays: it may belong to a demo in another PID namespace.
+    /// busy group stays: it may belong to a demo in another PID namespace.
     static void removeGroups(String prefix) throws IOException, InterruptedException {
         String find =
                 "find /sys/fs/cgroup -ignore_readdir_race -depth -path \"*/$0*\" -type d"
