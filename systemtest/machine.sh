@@ -3,17 +3,26 @@
 #
 # Creates and enters minimal Debian roots. Sourced after packaging/setup.sh.
 
-# bootstrap SUITE TARGET LOG [OPTION...]: TARGET is a directory or a .tar file.
-bootstrap() {
-    local setting options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg
-    need_commands mmdebstrap mount pivot_root unshare
+# run_mmdebstrap SUITE TARGET LOG [OPTION...]: TARGET is a directory or a .tar file.
+run_mmdebstrap() {
+    local setting isolated=() options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+    need_commands mmdebstrap
     [[ -e $keyring ]] || install_packages debian-archive-keyring
+    # Reach the mirror as this machine's apt does, which may use a proxy or a snapshot.
     while IFS= read -r setting; do
         options+=("--aptopt=$setting")
-    done < <(apt-config dump --no-empty Acquire::Check-Valid-Until)
+    done < <(apt-config dump --no-empty Acquire::Check-Valid-Until Acquire::http Acquire::https)
+    [[ " $* " == *' --variant=extract '* ]] || isolated=(unshare --mount)
+    # mmdebstrap passes its next free file descriptor to dash, which accepts only those below 10.
+    "${isolated[@]}" mmdebstrap --keyring="$keyring" "${options[@]}" "$1" "$2" ${WARREN_DEBIAN_MIRROR:+"$WARREN_DEBIAN_MIRROR"} \
+        >"$3" 2>&1 </dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- || die "mmdebstrap failed for Debian $1; see $3"
+}
+
+# bootstrap SUITE TARGET LOG [OPTION...]: installs a minimal root.
+bootstrap() {
+    need_commands mount pivot_root unshare
     say "creating a minimal Debian $1"
-    unshare --mount mmdebstrap --variant=minbase --keyring="$keyring" --dpkgopt=force-unsafe-io "${options[@]}" "$1" "$2" \
-        ${WARREN_DEBIAN_MIRROR:+"$WARREN_DEBIAN_MIRROR"} >"$3" 2>&1 </dev/null || die "could not create the root; see $3"
+    run_mmdebstrap "${@:1:3}" --variant=minbase --dpkgopt=force-unsafe-io "${@:4}"
 }
 
 # enter MACHINE COMMAND...: PATH has no sbin, as after a plain `su`. All processes end with the command.
