@@ -42,6 +42,7 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <bouncycastle.version>1.83</bouncycastle.version>
     <jmh.version>1.37</jmh.version>
     <jackson.version>3.2.4</jackson.version>
     <helidon.version>4.5.0</helidon.version>
@@ -103,6 +104,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

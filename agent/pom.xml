@@ -14,6 +14,8 @@
 
   <properties>
     <test.forks>3</test.forks>
+    <!-- The optimizing compiler costs these tests more processor time than it saves. -->
+    <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
     <!-- Always the same, and not the slowest class last. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
@@ -62,10 +64,15 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>
-    <!-- A build without tests does not make the laboratory, and must not ask for it. -->
+    <!-- A build without tests makes neither test-jars nor the laboratory, and must not ask for them. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -74,6 +81,13 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>warren</groupId>
+          <artifactId>cluster</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>warren</groupId>
           <artifactId>lab</artifactId>

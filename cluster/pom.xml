@@ -12,6 +12,11 @@
   <artifactId>cluster</artifactId>
   <name>Warren :: cluster</name>
 
+  <properties>
+    <!-- The optimizing compiler costs these tests more processor time than it saves. -->
+    <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>warren</groupId>
@@ -28,12 +33,17 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- The in-memory cluster, for the modules above. -->
+        <!-- The in-memory cluster and FastCurves, for the modules above. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

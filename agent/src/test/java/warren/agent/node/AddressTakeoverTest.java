@@ -13,8 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.Finding;
@@ -23,6 +25,7 @@ import warren.control.RefusedException;
 import warren.net.IpAddress;
 
 /// Moves a fixed address from node a to node b, and watches from node c.
+@ExtendWith(FastCurves.class)
 class AddressTakeoverTest {
     private static final IpAddress FIXED = IpAddress.parse("10.100.0.5");
 

@@ -15,9 +15,11 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.firewall.NftFeature;
 import warren.agent.kernel.Change;
+import warren.cluster.node.FastCurves;
 import warren.control.DetachRequest;
 import warren.control.Explanation;
 import warren.control.LeaveRequest;
@@ -30,6 +32,7 @@ import warren.linux.route.LinkSettings;
 
 /// Whole agents on machines in memory and on virtual time. Tests everything from the API to the
 /// state of the kernel, except the kernel itself, the tunnel's process and real sockets.
+@ExtendWith(FastCurves.class)
 class AgentsTest {
     /// Must be even. `./dev test --all` uses a hundred.
     private static final int SIZE = Integer.getInteger("warren.agents", 16);

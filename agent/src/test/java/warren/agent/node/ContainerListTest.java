@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
 
+@ExtendWith(FastCurves.class)
 class ContainerListTest {
     @Test
     void listsContainersOfAllNodesButNotTheNodes(

@@ -13,15 +13,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.cluster.node.FastCurves;
 import warren.control.JoinRequest;
 import warren.control.PeerStatus;
 import warren.control.Status;
 
 /// If a join fails, there is no node afterwards, and no second one after the next attempt. With
 /// machines in memory and real files.
+@ExtendWith(FastCurves.class)
 class FailedJoinTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

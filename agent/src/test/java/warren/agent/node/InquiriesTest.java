@@ -15,11 +15,13 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryHost;
 import warren.agent.kernel.Conntrack;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.node.FastCurves;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.JoinRequest;
@@ -32,6 +34,7 @@ import warren.control.Status;
 import warren.control.WhyRequest;
 
 /// Three whole agents in memory that ask each other why one does not reach another.
+@ExtendWith(FastCurves.class)
 class InquiriesTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

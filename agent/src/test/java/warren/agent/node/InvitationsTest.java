@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
 import warren.agent.api.InvitationApi;
@@ -31,6 +32,7 @@ import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.Redemption;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeId;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
@@ -45,6 +47,7 @@ import warren.control.RevokeRequest;
 import warren.control.Status;
 
 /// Invitations on in-memory machines with real state files.
+@ExtendWith(FastCurves.class)
 final class InvitationsTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.cluster.node.FastCurves;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
@@ -22,6 +24,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 
 /// `warren join` on a node that already belongs to that cluster.
+@ExtendWith(FastCurves.class)
 final class JoinOnMemberTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

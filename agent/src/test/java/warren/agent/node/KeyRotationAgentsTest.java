@@ -19,6 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.NodeRequest;
@@ -35,6 +37,7 @@ import warren.wireguard.X25519;
 
 /// Whole agents in memory. Their tunnels lose sessions with a key, as the kernel's does, and TCP is
 /// blocked, so only key notices can reconnect them.
+@ExtendWith(FastCurves.class)
 class KeyRotationAgentsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long DAY = 86_400;

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -35,6 +36,7 @@ import warren.agent.node.Agents.Agent;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
@@ -50,6 +52,7 @@ import warren.net.IpAddress;
 
 /// Loses each state file of node a while its agent is stopped and a container is attached. The node
 /// must recover, or name the file and a remedy that works.
+@ExtendWith(FastCurves.class)
 class LostStateTest {
     enum Damage {
         MISSING,

@@ -16,13 +16,16 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.container.FakePlug;
 import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.LeaveRequest;
 
 /// Operations on all containers take a few passes and writes, not one for each container.
+@ExtendWith(FastCurves.class)
 class ManyContainersTest {
     private static final int COUNT = 70;
 

@@ -14,9 +14,11 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.api.NetworkApi;
+import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.NetworkReport;
@@ -24,6 +26,7 @@ import warren.control.NetworkRequest;
 import warren.control.RefusedException;
 
 /// Named networks with whole agents in memory, without Docker.
+@ExtendWith(FastCurves.class)
 final class NamedNetworksTest {
     private static final String SUBNET = "10.100.200.0/24";
 

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.JoinToken;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeRecord;
 import warren.control.EndpointRequest;
@@ -37,6 +39,7 @@ import warren.control.Status;
 import warren.control.TrustRequest;
 
 /// Joining, changing endpoints, restarting and leaving under adverse conditions, in memory.
+@ExtendWith(FastCurves.class)
 class NodeLifecycleTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

@@ -18,11 +18,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.node.FastCurves;
 import warren.control.LeaveRequest;
 
+@ExtendWith(FastCurves.class)
 class NodeMetricsTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

@@ -13,7 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
@@ -24,6 +26,7 @@ import warren.control.NodeRequest;
 import warren.control.RefusedException;
 
 /// Which node is told to rejoin when two nodes share no cluster secret.
+@ExtendWith(FastCurves.class)
 final class OutdatedNodeTest {
     private static final Duration SETTLE = Duration.ofSeconds(90);
 

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
 import warren.agent.host.GossipSocket;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeRecord;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
@@ -31,6 +33,7 @@ import warren.control.VersionCount;
 import warren.net.IpAddress;
 
 /// What users see of versions, unreadable input and a full node record.
+@ExtendWith(FastCurves.class)
 final class RecordLimitsTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

@@ -14,10 +14,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.cluster.node.FastCurves;
 
 /// A year of whole agents in memory. The wall clock jumps over the quiet time, so that many keys
 /// fall due at once.
+@ExtendWith(FastCurves.class)
 class RotationYearTest {
     private static final int STEP_DAYS = 15;
 

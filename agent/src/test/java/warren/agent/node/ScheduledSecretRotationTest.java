@@ -12,14 +12,17 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
 
 /// Three agents in virtual time. Their turns end 33 seconds after a rotation is due.
+@ExtendWith(FastCurves.class)
 class ScheduledSecretRotationTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
     private static final long YEAR = Duration.ofDays(365).toSeconds();

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
@@ -29,6 +30,7 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.TestNodes;
 import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -46,6 +48,7 @@ import warren.wireguard.X25519;
 /// A year of [KeyRotation] and [KeyNotices] with packet loss, partitions and crashes. There is no
 /// gossip or join exchange to help. Two nodes are connected if each holds the key in the other's
 /// key file. `RotationYearTest` runs fewer, whole agents.
+@ExtendWith(FastCurves.class)
 class KeyRotationSimulationTest {
     private static final int STEP_DAYS = 2;
 

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import warren.cluster.node.FastCurves;
 
 /// How long two nodes that talk to each other are cut off when something on their way changes, on
 /// virtual time. Two others are in the open.
+@ExtendWith(FastCurves.class)
 class PathChangesTest {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

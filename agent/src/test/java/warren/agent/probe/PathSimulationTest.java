@@ -12,9 +12,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import warren.cluster.node.FastCurves;
 
 /// Many nodes, half of them behind NATs, find their paths on virtual time. More of them with
 /// `-Dwarren.paths=200`.
+@ExtendWith(FastCurves.class)
 class PathSimulationTest {
     private static final int NODES = Integer.getInteger("warren.paths", 30);
 

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.node.Claim;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -22,6 +24,7 @@ import warren.net.IpPrefix;
 
 /// Allocation and routing agree, whatever a node believes about the others. Nodes allocate in a
 /// small network with stale records and arbitrary member states, so their claims often collide.
+@ExtendWith(FastCurves.class)
 final class AddressAgreementTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
     private static final OverlayNetwork NETWORK =

@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.address.AddressPlan.Allocation;
 import warren.cluster.address.Right;
 import warren.cluster.node.Claim;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
 /// Address plans over real gossip cores. Every half second, each node does what an agent does in a
 /// pass. A small network makes conflicts frequent.
+@ExtendWith(FastCurves.class)
 final class AddressSimulationTest {
     private static final long SECOND = MemoryCluster.SECOND;
     private static final OverlayNetwork SMALL = OverlayNetwork.parse("10.9.0.0/24");

@@ -13,8 +13,10 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -40,6 +42,7 @@ import warren.cluster.secret.Rotation;
 /// 2. Neither it nor these identities ever get a secret of those members.
 /// 3. All members that were never alone with it agree. So do the others, except for those that are
 ///    *apart* and say so.
+@ExtendWith(FastCurves.class)
 final class EvictedNodeTest {
     private static final long SECOND = MemoryCluster.SECOND;
 

@@ -11,14 +11,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.join.JoinStep;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.Nodes;
 
+@ExtendWith(FastCurves.class)
 final class GossipSimulationTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
@@ -74,7 +77,7 @@ final class GossipSimulationTest {
         for (MemoryNode node : cluster.nodes()) {
             for (MemoryNode other : cluster.nodes()) {
                 if (left.contains(node) != left.contains(other)) {
-                    assertEquals(MemberState.DEAD, node.stateOf(other), cluster.explain());
+                    assertEquals(MemberState.DEAD, node.stateOf(other), cluster::explain);
                 }
             }
         }
@@ -98,7 +101,7 @@ final class GossipSimulationTest {
         for (MemoryNode node : cluster.nodes()) {
             for (MemoryNode other : cluster.nodes()) {
                 if (node.index() % 2 != other.index() % 2) {
-                    assertEquals(MemberState.DEAD, node.stateOf(other), cluster.explain());
+                    assertEquals(MemberState.DEAD, node.stateOf(other), cluster::explain);
                 }
             }
             // A node only raises it because of a roll call: some node took the cut for its end.
@@ -108,7 +111,7 @@ final class GossipSimulationTest {
         assertTrue(perNode < 100_000, () -> perNode + " bytes a node");
         cluster.connect((_, _) -> true);
         await(cluster, 12, "healed");
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
     }
 
     @Test
@@ -169,7 +172,7 @@ final class GossipSimulationTest {
         for (MemoryNode other : cluster.nodes()) {
             if (other != node) {
                 Member seen = other.gossip().member(node.id());
-                assertEquals(node.gossip().own(), seen.record(), cluster.explain());
+                assertEquals(node.gossip().own(), seen.record(), cluster::explain);
             }
         }
     }
@@ -184,7 +187,7 @@ final class GossipSimulationTest {
         cluster.run(60 * SECOND);
         for (MemoryNode node : cluster.nodes()) {
             if (node != leaver) {
-                assertEquals(MemberState.LEFT, node.stateOf(leaver), cluster.explain());
+                assertEquals(MemberState.LEFT, node.stateOf(leaver), cluster::explain);
             }
         }
         MemoryNode restarted = cluster.nodes().getFirst();
@@ -206,10 +209,10 @@ final class GossipSimulationTest {
         cluster.run(2 * SECOND);
         leaver.stop();
         cluster.run(60 * SECOND);
-        assertEquals(MemberState.DEAD, away.stateOf(leaver), cluster.explain());
+        assertEquals(MemberState.DEAD, away.stateOf(leaver), cluster::explain);
         cluster.connect((_, _) -> true);
         cluster.run(40 * SECOND);
-        assertEquals(MemberState.LEFT, away.stateOf(leaver), cluster.explain());
+        assertEquals(MemberState.LEFT, away.stateOf(leaver), cluster::explain);
     }
 
     @Test
@@ -283,7 +286,7 @@ final class GossipSimulationTest {
         assertEquals(0, lone.recoveries());
         cluster.nodes().get(1).crash();
         cluster.run(3 * SECOND + SECOND / 10);
-        assertEquals(1, lone.recoveries(), cluster.explain());
+        assertEquals(1, lone.recoveries(), cluster::explain);
     }
 
     /// The whole cluster may be starting.
@@ -296,7 +299,7 @@ final class GossipSimulationTest {
         cluster.run(14 * SECOND);
         assertEquals(0, lone.recoveries());
         cluster.run(40 * SECOND);
-        assertTrue(lone.recoveries() >= 2, cluster.explain());
+        assertTrue(lone.recoveries() >= 2, cluster::explain);
     }
 
     @Test
@@ -310,7 +313,7 @@ final class GossipSimulationTest {
                 });
         cluster.run(120 * SECOND);
         for (MemoryNode node : cluster.nodes()) {
-            assertTrue(node == half || node.stateOf(half) != MemberState.DEAD, cluster.explain());
+            assertTrue(node == half || node.stateOf(half) != MemberState.DEAD, cluster::explain);
         }
     }
 
@@ -346,7 +349,7 @@ final class GossipSimulationTest {
         MemoryCluster cluster = formed(20, 31);
         cluster.connect((a, b) -> a.index() % 4 != 0 || b.index() % 4 != 1);
         cluster.run(300 * SECOND);
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
         assertTrue(cluster.allAgree(), cluster::explain);
     }
 
@@ -388,7 +391,7 @@ final class GossipSimulationTest {
         cluster.run(SECOND);
         node.start();
         await(cluster, 6, "back");
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
     }
 
     @Test

@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
@@ -25,6 +29,7 @@ import warren.cluster.node.WireWriter;
 import warren.net.IpAddress;
 
 /// A member that holds every key a member has, and sends whatever it can.
+@ExtendWith(FastCurves.class)
 final class HostileMemberTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
@@ -33,12 +38,17 @@ final class HostileMemberTest {
     private final List<NodeRecord> old = new ArrayList<>();
     private final MemoryNode hostile;
     private final MemoryNode victim;
+    private final GossipSeal seal;
+
+    /// An entry keeps the keys derived for it.
+    private final Map<NodeRecord, MemberEntry> receivers = new HashMap<>();
 
     HostileMemberTest() {
         cluster.form(12);
         cluster.run(10 * SECOND);
         hostile = cluster.nodes().get(3);
         victim = cluster.nodes().get(7);
+        seal = new GossipSeal(hostile.identity(), List.of(cluster.secret()));
         old.add(victim.gossip().own());
         victim.claim(Nodes.claim("10.100.9.0/26", 4));
         cluster.run(5 * SECOND);
@@ -61,7 +71,7 @@ final class HostileMemberTest {
             }
             cluster.run(SECOND / 5);
         }
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
         assertTrue(victim.gossip().own().sequence() < 150, "one record a second at most");
         cluster.run(20 * SECOND);
         assertTrue(cluster.allAgree(), cluster::explain);
@@ -87,11 +97,11 @@ final class HostileMemberTest {
                                 incarnation,
                                 victim.id()),
                         GossipUpdate.node(own, MemberState.FORGOTTEN, incarnation));
-                assertNotEquals(MemberState.FORGOTTEN, other.stateOf(victim), cluster.explain());
+                assertNotEquals(MemberState.FORGOTTEN, other.stateOf(victim), cluster::explain);
             }
             cluster.run(SECOND / 5);
         }
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
         cluster.run(20 * SECOND);
         assertTrue(cluster.allAgree(), cluster::explain);
     }
@@ -195,9 +205,10 @@ final class HostileMemberTest {
 
     @Test
     void theAnswersItCanCauseAreBounded() {
+        List<KnownNode> crowd = crowd();
         for (int type = GossipLayout.PING; type <= GossipLayout.SYNC_WANT; type++) {
             Counter out = new Counter();
-            Gossip gossip = crowded(out);
+            Gossip gossip = knowing(crowd, out);
             long in = 0;
             byte[] body = provoking(type);
             for (int i = 0; i < 1000; i++) { // in one virtual second
@@ -292,11 +303,23 @@ final class HostileMemberTest {
         long before = other.gossip().dropped(GossipDrop.UNKNOWN_TYPE);
         inject(other, 99, new byte[40]);
         assertEquals(before + 1, other.gossip().dropped(GossipDrop.UNKNOWN_TYPE));
-        assertEquals(0, cluster.falseDeaths(), cluster.explain());
+        assertEquals(0, cluster.falseDeaths(), cluster::explain);
     }
 
-    /// A core that knows hundreds of nodes, some of them new.
-    private Gossip crowded(Counter out) {
+    /// The members and hundreds of new nodes.
+    private List<KnownNode> crowd() {
+        List<KnownNode> nodes = new ArrayList<>(hostile.gossip().known());
+        for (int i = 0; i < 300; i++) {
+            nodes.add(
+                    new KnownNode(
+                            Nodes.record(Nodes.identity(20_000 + i), "m" + i, 1),
+                            MemberState.ALIVE,
+                            1));
+        }
+        return nodes;
+    }
+
+    private Gossip knowing(List<KnownNode> nodes, Counter out) {
         MemoryNode as = honest().getFirst();
         Gossip gossip =
                 new Gossip(
@@ -308,14 +331,6 @@ final class HostileMemberTest {
                         new Random(1),
                         0,
                         cluster.judge());
-        List<KnownNode> nodes = new ArrayList<>(hostile.gossip().known());
-        for (int i = 0; i < 300; i++) {
-            nodes.add(
-                    new KnownNode(
-                            Nodes.record(Nodes.identity(20_000 + i), "m" + i, 1),
-                            MemberState.ALIVE,
-                            1));
-        }
         gossip.learn(nodes, 0);
         out.bytes = 0;
         return gossip;
@@ -363,9 +378,11 @@ final class HostileMemberTest {
         MemberEntry sender =
                 new MemberEntry(
                         own.own(), MemberState.ALIVE, own.known().getFirst().incarnation(), 0);
-        MemberEntry receiver = new MemberEntry(to.gossip().own(), MemberState.ALIVE, 1, 0);
-        return new GossipSeal(hostile.identity(), List.of(cluster.secret()))
-                .seal(receiver, sender, type, 1, body);
+        MemberEntry receiver =
+                receivers.computeIfAbsent(
+                        to.gossip().own(),
+                        record -> new MemberEntry(record, MemberState.ALIVE, 1, 0));
+        return seal.seal(receiver, sender, type, 1, body);
     }
 
     private static byte[] claim(

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.Nodes;
@@ -25,6 +27,7 @@ import warren.cluster.secret.Rotation;
 
 /// An identity that joined with an old secret, by a member that did not know better. It must be out
 /// as soon as that member meets the others, however their lines of secrets are settled.
+@ExtendWith(FastCurves.class)
 final class InventedIdentityTest {
     private static final long SECOND = MemoryCluster.SECOND;
     private static final int SEEDS = 6;

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.node.Claim;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
@@ -24,6 +26,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The names of containers, in simulated clusters.
+@ExtendWith(FastCurves.class)
 final class NamesSimulationTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
 

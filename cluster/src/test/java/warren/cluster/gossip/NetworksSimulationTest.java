@@ -12,13 +12,16 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
+import warren.cluster.node.FastCurves;
 
 /// Replication of the network table in simulated clusters.
+@ExtendWith(FastCurves.class)
 final class NetworksSimulationTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
     private static final Definition BACK = new Definition("back", 1, 7, true);

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -24,6 +26,7 @@ import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.secret.Epoch;
 
+@ExtendWith(FastCurves.class)
 final class RotationSimulationTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
@@ -113,10 +116,10 @@ final class RotationSimulationTest {
         away.start();
         stranger.join(away);
         cluster.run(5 * SECOND);
-        assertEquals(MemberState.ALIVE, away.stateOf(stranger), cluster.trace());
+        assertEquals(MemberState.ALIVE, away.stateOf(stranger), cluster::trace);
         cluster.connect((_, _) -> true);
         awaitOneEpoch(cluster, 60, 2, stranger);
-        assertNull(away.stateOf(stranger), cluster.trace());
+        assertNull(away.stateOf(stranger), cluster::trace);
         assertEquals(1, epoch(stranger));
     }
 
@@ -162,7 +165,7 @@ final class RotationSimulationTest {
         cluster.run(5 * SECOND);
         lone.start();
         lone.join(cluster.nodes().getFirst());
-        assertEquals(2, epoch(lone), cluster.trace());
+        assertEquals(2, epoch(lone), cluster::trace);
         awaitAgreement(cluster, 10);
         awaitAnnounced(cluster);
     }
@@ -188,7 +191,7 @@ final class RotationSimulationTest {
         cluster.nodes().get(1).rotate();
         cluster.nodes().get(12).rotate();
         cluster.run(60 * SECOND);
-        assertTrue(tag(cluster.nodes().get(3)) != tag(cluster.nodes().get(15)), cluster.trace());
+        assertTrue(tag(cluster.nodes().get(3)) != tag(cluster.nodes().get(15)), cluster::trace);
         assertEquals(10, left.size());
         cluster.connect((_, _) -> true);
         awaitOneEpoch(cluster, 60, 2);
@@ -203,9 +206,9 @@ final class RotationSimulationTest {
         awaitOneEpoch(cluster, 10, 2, out);
         cluster.run(60 * SECOND);
         for (MemoryNode node : honest(cluster, out)) {
-            assertNull(node.stateOf(out), cluster.trace());
+            assertNull(node.stateOf(out), cluster::trace);
             assertTrue(node.gossip().isEvicted(out.id()));
-            assertEquals(10, node.gossip().members().size(), cluster.trace());
+            assertEquals(10, node.gossip().members().size(), cluster::trace);
         }
         assertEquals(1, epoch(out), "the evicted one has no new secret");
         assertTrue(cluster.nodes().getFirst().gossip().dropped(GossipDrop.EVICTED_SENDER) > 0);
@@ -224,8 +227,8 @@ final class RotationSimulationTest {
         assertEquals(JoinFailure.OUTDATED, denial(fresh.join(cluster.nodes().get(2))));
         cluster.run(30 * SECOND);
         for (MemoryNode node : honest(cluster, out, fresh)) {
-            assertNull(node.stateOf(fresh), cluster.trace());
-            assertEquals(3, node.gossip().members().size(), cluster.trace());
+            assertNull(node.stateOf(fresh), cluster::trace);
+            assertEquals(3, node.gossip().members().size(), cluster::trace);
         }
     }
 
@@ -240,8 +243,8 @@ final class RotationSimulationTest {
         cluster.run(10 * SECOND);
         away.start();
         awaitOneEpoch(cluster, 60, 2, out);
-        assertTrue(away.gossip().isEvicted(out.id()), cluster.trace());
-        assertNull(away.stateOf(out), cluster.trace());
+        assertTrue(away.gossip().isEvicted(out.id()), cluster::trace);
+        assertNull(away.stateOf(out), cluster::trace);
     }
 
     /// The evicted node meets a member that was down, alone, and rotates three times for it. Then
@@ -265,7 +268,7 @@ final class RotationSimulationTest {
         assertTrue(epoch(away) >= 4, () -> "not led astray: " + cluster.trace());
         cluster.connect((_, _) -> true);
         awaitOneEpoch(cluster, 90, 2, out);
-        assertNull(away.stateOf(out), cluster.trace());
+        assertNull(away.stateOf(out), cluster::trace);
         awaitAnnounced(cluster, out);
     }
 
@@ -286,7 +289,7 @@ final class RotationSimulationTest {
         away.start();
         fresh.join(away);
         cluster.run(10 * SECOND);
-        assertEquals(MemberState.ALIVE, away.stateOf(fresh), cluster.trace());
+        assertEquals(MemberState.ALIVE, away.stateOf(fresh), cluster::trace);
         cluster.connect((_, _) -> true);
         awaitOneEpoch(cluster, 60, 2, out, fresh);
         cluster.run(90 * SECOND);
@@ -295,7 +298,7 @@ final class RotationSimulationTest {
             assertEquals(6, node.gossip().members().size(), node::name);
         }
         for (Epoch held : fresh.gossip().epochs()) { // it may draw some secrets itself
-            assertTrue(held.tag() != tagOfFirst(cluster), cluster.trace());
+            assertTrue(held.tag() != tagOfFirst(cluster), cluster::trace);
         }
     }
 
@@ -322,8 +325,8 @@ final class RotationSimulationTest {
         cluster.connect((_, _) -> true);
         cluster.run(60 * SECOND);
         for (MemoryNode node : honest(cluster, away, stranger)) {
-            assertEquals(2, epoch(node), cluster.trace());
-            assertNull(node.stateOf(stranger), cluster.trace());
+            assertEquals(2, epoch(node), cluster::trace);
+            assertNull(node.stateOf(stranger), cluster::trace);
         }
     }
 
@@ -357,7 +360,7 @@ final class RotationSimulationTest {
         cluster.run(40 * SECOND);
         cluster.connect((_, _) -> true);
         long took = cluster.runUntilTrue(120 * SECOND, () -> allEvicted(cluster, one, other));
-        assertTrue(took >= 0, cluster.trace());
+        assertTrue(took >= 0, cluster::trace);
         for (MemoryNode evicted : List.of(one, other)) {
             for (Epoch held : evicted.gossip().epochs()) {
                 assertTrue(held.tag() != tagOfFirst(cluster), "an evicted node has the secret");
@@ -383,7 +386,7 @@ final class RotationSimulationTest {
         cluster.run(40 * SECOND);
         for (MemoryNode node : cluster.nodes()) {
             boolean isLeft = cluster.nodes().indexOf(node) < 4;
-            assertNull(node.stateOf(isLeft ? other : one), cluster.trace());
+            assertNull(node.stateOf(isLeft ? other : one), cluster::trace);
             if (node != one && node != other) {
                 assertApart(cluster, node, isLeft ? List.of(4, 5, 7) : List.of(0, 2, 3));
             }
@@ -403,8 +406,8 @@ final class RotationSimulationTest {
                         stranger.gossip().own(),
                         List.of(new KnownNode(stranger.gossip().own(), MemberState.ALIVE, 1)),
                         new JoinStep.News(stranger.gossip().epochs(), List.of())));
-        assertEquals(1, epoch(member), cluster.trace());
-        assertEquals(3, member.gossip().members().size(), cluster.trace());
+        assertEquals(1, epoch(member), cluster::trace);
+        assertEquals(3, member.gossip().members().size(), cluster::trace);
     }
 
     /// The exchange begins before the eviction, and the answer is due after it.
@@ -442,8 +445,8 @@ final class RotationSimulationTest {
         cluster.connect((_, _) -> true);
         cluster.run(120 * SECOND);
         for (MemoryNode node : cluster.nodes().subList(1, 4)) {
-            assertTrue(node.gossip().isEvicted(out.id()), cluster.trace());
-            assertNull(node.stateOf(out), cluster.trace());
+            assertTrue(node.gossip().isEvicted(out.id()), cluster::trace);
+            assertNull(node.stateOf(out), cluster::trace);
             assertApart(cluster, node, List.of(4, 5, 6));
         }
     }
@@ -482,18 +485,18 @@ final class RotationSimulationTest {
         cluster.connect((_, _) -> true);
         cluster.run(120 * SECOND);
         for (MemoryNode node : cluster.nodes().subList(0, 6)) {
-            assertTrue(node.gossip().isEvicted(out.id()), cluster.trace());
-            assertNull(node.stateOf(out), cluster.trace());
+            assertTrue(node.gossip().isEvicted(out.id()), cluster::trace);
+            assertNull(node.stateOf(out), cluster::trace);
         }
         for (Epoch held : out.gossip().epochs()) {
-            assertTrue(held.tag() != tagOfFirst(cluster), cluster.trace());
+            assertTrue(held.tag() != tagOfFirst(cluster), cluster::trace);
         }
     }
 
     private static MemoryCluster formed(int size, long seed) {
         MemoryCluster cluster = new MemoryCluster(seed);
         cluster.form(size);
-        assertTrue(cluster.runUntilTrue(10 * SECOND, cluster::allAgree) >= 0, cluster.trace());
+        assertTrue(cluster.runUntilTrue(10 * SECOND, cluster::allAgree) >= 0, cluster::trace);
         cluster.run(5 * SECOND);
         return cluster;
     }

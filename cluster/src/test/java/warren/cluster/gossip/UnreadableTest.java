@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.WireWriter;
 
+@ExtendWith(FastCurves.class)
 final class UnreadableTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
