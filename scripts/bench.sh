@@ -48,7 +48,7 @@ bench() {
     maven package -DskipTests || exit 1
     shift
     if ((${#guest[@]} != 0)); then
-        guest+=("$(mktemp -d "$root/target/guest.XXXX")" env "WARREN_JAVA_OPTS=${guest_jvm_flags[*]:?}")
+        guest+=("$(mktemp -d "$root/target/guest.XXXX")" env "WARREN_JAVA_OPTS=$(node_jvm_flags)")
     fi
     exec "${guest[@]}" "$root/bench/$what" "$@"
 }

@@ -42,6 +42,12 @@ build() {
     maven -T2 package "$@" && end_build
 }
 
+# pom_property MODULE NAME: prints the value that the module's own pom.xml sets, if any.
+pom_property() { sed -n "s,.*<$2>\(.*\)</$2>.*,\1,p" "$root/$1/pom.xml"; }
+
+# Prints the flags for JVMs that are short-lived or emulated, where compiling pays off only for very hot code.
+node_jvm_flags() { pom_property systemtest test.nodeArgs; }
+
 # class_path MODULE: of its tests, as its build recorded it.
 class_path() {
     printf '%s' "$root/$1/target/test-classes:$root/$1/target/classes:"

@@ -53,14 +53,16 @@ run_classes() {
 
 # run_junit VARIANT MODULE JUNIT_OPTION...
 run_junit() {
-    local variant=$1 module=$2 reports
+    local variant=$1 module=$2 reports flags
     shift 2
     reports=$(mktemp -d "$results/run.XXXX")
-    if [[ $module == systemtest ]]; then # as in its pom.xml: these JVMs end before the optimizing compiler pays off
-        local -x WARREN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly'
+    read -ra flags < <(pom_property "$module" test.jvmArgs)
+    if [[ $module == systemtest ]]; then
+        local -x WARREN_JAVA_OPTS
+        WARREN_JAVA_OPTS=$(node_jvm_flags)
     fi
-    (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -ea -cp "$(class_path "$module")" -Dwarren.seed="${WARREN_SEED:?}" \
-        -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
+    (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -ea "${flags[@]}" -cp "$(class_path "$module")" \
+        -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
         --fail-if-no-tests --details testfeed --exclude-tag kernel "$@" --reports-dir "$reports")
     record_console_run $? "$variant" "$reports"
 }

@@ -8,9 +8,6 @@ root=${root:?}
 debian_suites=(bullseye bookworm trixie)
 default_suite=bookworm
 
-# Under emulation, compiling pays off only for very hot code such as handshakes.
-guest_jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly)
-
 need_suite() { [[ " ${debian_suites[*]} " == *" $1 "* ]] || die "unknown suite $1; choose from: ${debian_suites[*]}"; }
 
 # nft_directory SUITE: prints a directory for PATH that contains only the suite's nft.
@@ -55,15 +52,16 @@ kernel_tests() {
 }
 
 run_guest() {
-    local suite=$1 shared=$2 nft classes
+    local suite=$1 shared=$2 nft classes flags
     shift 2
     ((EUID == 0)) || die "the guest needs root"
     nft=$(nft_directory "$suite") || return
+    read -ra flags < <(node_jvm_flags)
     # Scanning the class path is slow under emulation.
     mapfile -t classes < <(test_classes agent '@Tag[(]"kernel"[)]')
     WARREN_GUEST_SUITE=$suite "$root/systemtest/guest" "$shared" \
-        env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="${guest_jvm_flags[*]}" \
-        "$JAVA_HOME/bin/java" "${guest_jvm_flags[@]}" -cp "$(class_path agent)" -Dwarren.seed="${WARREN_SEED:?}" \
+        env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="${flags[*]}" \
+        "$JAVA_HOME/bin/java" "${flags[@]}" -cp "$(class_path agent)" -Dwarren.seed="${WARREN_SEED:?}" \
         -Dwarren.launcher="$root/cli/target/dist/bin/warren" -Dwarren.patience=240 \
         "${junit_console[@]:?}" --fail-if-no-tests --details testfeed --reports-dir /run/guest \
         --include-tag kernel "${classes[@]/#/--select-class=}" "$@"
