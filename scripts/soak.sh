@@ -50,19 +50,17 @@ soak_large() {
     # shellcheck disable=SC2034 # maven_tests reads it
     local excluded_tags=() classes
     classes=$(for module in $(all_modules); do
-        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups)"'
+        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations)"'
     done | paste -sd,)
     rm -rf "$root"/*/target/surefire-reports
     step Maven maven_tests -Dtest="$classes" -Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.paths=100 -Dwarren.nats=2 \
-        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10 -Dwarren.lookups=100000
+        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50
     record_reports '' "$root"/*/target/surefire-reports/TEST-*.xml
 }
 
-# The long guest tests on the kernels where `--all` leaves them out.
+# All guest tests on every kernel.
 soak_kernels() {
     local suite
-    for suite in "${debian_suites[@]:?}"; do
-        [[ $suite == "${default_suite:?}" ]] || step "$suite guest" kernel_tests "$suite"
-    done
+    for suite in "${debian_suites[@]:?}"; do step "$suite guest" kernel_tests "$suite"; done
     return 0
 }

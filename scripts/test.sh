@@ -65,10 +65,10 @@ test_project() {
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    concurrently system_lane module_lane guest_lane
+    concurrently system_lane module_lane guest_lane package_lane
 }
 
-# System tests mostly wait for timers and processes. The other two lanes are CPU-bound, and run at a lower priority.
+# System tests mostly wait for timers and processes. The other lanes are CPU-bound, and run at a lower priority.
 system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
@@ -84,12 +84,11 @@ module_lane() {
         only_with_all step "tunnel with $setting" tunnel_tests "$setting"
     done
     only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"
-    package_tests
 }
 
 guest_lane() {
     local suite options=(--exclude-tag long) fuzz_target='DatagramFuzzTest#deviceTakesAnyDatagram$'
-    [[ ! $all ]] || options=() fuzz_target=''
+    [[ ! $all ]] || options=(--exclude-tag soak) fuzz_target=''
     lower_priority
     step "${default_suite:?} guest" kernel_tests "$default_suite" "${options[@]}"
     for suite in "${debian_suites[@]}"; do
@@ -110,8 +109,9 @@ portable_packages() {
     package_command deb rpm tar
 }
 
-package_tests() {
+package_lane() {
     local suite scenario packages=$root/systemtest/packages
+    lower_priority
     only_with_all step "building the packages" portable_packages || return
     only_with_all check "lintian and package size" "$packages" lintian
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done

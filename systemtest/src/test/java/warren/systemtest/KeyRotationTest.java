@@ -26,7 +26,7 @@ import warren.lab.WarrenNode;
 /// WireGuard key rotation with real processes and userspace tunnels.
 @Tag("root")
 final class KeyRotationTest {
-    private static final int ROTATIONS = Integer.getInteger("warren.rotations", 50);
+    private static final int ROTATIONS = Integer.getInteger("warren.rotations", 10);
 
     @Test
     void threeRotationsLoseNoPacket() {

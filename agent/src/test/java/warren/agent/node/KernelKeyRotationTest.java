@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.lab.KeyRotations;
@@ -22,9 +23,19 @@ import warren.lab.WarrenNode;
 class KernelKeyRotationTest {
     private static final int ROTATIONS = Integer.getInteger("warren.rotations", 5);
 
+    @Test
+    void connectionsPauseForAtMostASecond() {
+        assertShortPauses(Route.DIRECT);
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void connectionsSurviveAndPauseForAtMostASecond(Route route) {
+    @EnumSource(names = {"PUNCHED", "RELAYED"})
+    @Tag("soak")
+    void connectionsThroughNatsPauseForAtMostASecond(Route route) {
+        assertShortPauses(route);
+    }
+
+    private static void assertShortPauses(Route route) {
         try (TwoSites sites = new TwoSites(route, System.getProperty("warren.launcher"))) {
             sites.start("kernel");
             assertAll(
