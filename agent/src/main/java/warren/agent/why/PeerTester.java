@@ -219,17 +219,16 @@ final class PeerTester {
 
     private @Nullable Finding route(Kernel kernel, Snapshot snapshot, Member peer)
             throws IOException {
-        List<HostPort> endpoints = peer.record().content().endpoints();
-        boolean routed = endpoints.isEmpty() || parts.reconciler().ways().relay(peer.id()) != null;
-        for (HostPort each : endpoints) {
-            routed |= !each.isLiteral() || kernel.routeTo(each.address()) != null;
-        }
-        return routed
-                ? Lookout.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
-                        .finding()
-                : ProblemCode.NO_UNDERLAY_ROUTE.of(
-                        "this host has no route to " + peer.record().name() + " at " + endpoints,
-                        "restore its network connection, or check `ip route`");
+        Finding underlay =
+                UnderlayRoutes.problem(
+                        kernel,
+                        peer.record().name(),
+                        peer.record().content().endpoints(),
+                        parts.reconciler().ways().all().get(peer.id()));
+        return underlay != null
+                ? underlay
+                : Lookout.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
+                        .finding();
     }
 
     /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
