@@ -42,6 +42,7 @@ public final class WireguardTraining {
     /// A pause while a pipe is full, which leaves the processors to the devices and the compilers.
     private static final long BUSY_NANOS = 200_000;
 
+    private static final long FIRST_PACKET_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int HANDSHAKE_MILLIS = 10;
     private static final int HANDSHAKE_TRIES = 2000;
 
@@ -164,7 +165,8 @@ public final class WireguardTraining {
         return new PrivateKey(bytes);
     }
 
-    /// Writes packets to one device and reads what arrives at the other, until `end`.
+    /// Writes packets to one device and reads what arrives at the other, until `end`. On a busy
+    /// machine, it waits beyond that for the first one.
     ///
     /// @return how many arrived
     private static long carry(TunPipe from, TunPipe to, long end) {
@@ -172,7 +174,7 @@ public final class WireguardTraining {
             List<MemorySegment> packets = TrainingTraffic.packets(arena);
             MemorySegment arrived = arena.allocate(VnetHeader.LENGTH + 65535L, Long.BYTES);
             long count = 0;
-            for (int next = 0; System.nanoTime() - end < 0; ) {
+            for (int next = 0; System.nanoTime() - end < (count == 0 ? FIRST_PACKET_NANOS : 0); ) {
                 MemorySegment packet = packets.get(next);
                 if (from.give(packet, (int) packet.byteSize())) {
                     next = (next + 1) % packets.size();

@@ -4,7 +4,6 @@ package warren.tunnel;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import warren.linux.tun.TunPipe;
@@ -14,7 +13,7 @@ import warren.linux.tun.TunPipe;
 class WireguardTrainingTest {
     @Test
     void carriesPacketsWithoutAnInterface() throws Exception {
-        WireguardTraining.train(TimeUnit.SECONDS.toNanos(1)); // throws if nothing arrives
+        WireguardTraining.train(1); // throws if nothing arrives, however short the time is
     }
 
     @Test
