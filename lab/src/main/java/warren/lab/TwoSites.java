@@ -77,7 +77,14 @@ public final class TwoSites implements AutoCloseable {
         nodes().forEach(node -> node.awaitAlivePeers(2));
         a.await(
                 "the paths are " + expectedPaths(),
-                _ -> a.reaches(CONTAINER, ADDRESS_B) && paths().equals(expectedPaths()));
+                _ -> carriesTraffic() && paths().equals(expectedPaths()));
+    }
+
+    /// A node measures the MTU only of a path that carries more than gossip does. Single small
+    /// pings are not enough if the machine is slow.
+    private boolean carriesTraffic() {
+        return a.inContainer(CONTAINER, "ping", "-c5", "-i0.01", "-W1", "-s1200", ADDRESS_B).exit()
+                == 0;
     }
 
     public List<String> expectedPaths() {
