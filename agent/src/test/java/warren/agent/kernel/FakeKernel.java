@@ -30,7 +30,6 @@ public final class FakeKernel implements Kernel {
     private final List<VxlanPeer> peers = new ArrayList<>();
     private final Map<String, Integer> settings = new HashMap<>();
     private int changes;
-    private int reroutes;
     private int snapshots;
     private int lastIndex;
     private Runnable listener = () -> {};
@@ -121,11 +120,6 @@ public final class FakeKernel implements Kernel {
         return changes;
     }
 
-    /// How often a route was replaced by one through another link.
-    public int reroutes() {
-        return reroutes;
-    }
-
     /// How often the state was read. Each reconcile pass reads it.
     public int snapshots() {
         return snapshots;
@@ -168,10 +162,6 @@ public final class FakeKernel implements Kernel {
                 routes.add(route);
             }
             case Change.ReplaceRoute(var route) -> {
-                if (routes.stream()
-                        .anyMatch(it -> sameKey(it, route) && it.link() != route.link())) {
-                    reroutes++;
-                }
                 routes.removeIf(other -> sameKey(other, route));
                 routes.add(route);
             }

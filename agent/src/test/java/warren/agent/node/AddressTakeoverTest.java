@@ -89,7 +89,7 @@ class AddressTakeoverTest {
 
         Finding conflict = conflict(b);
         assertTrue(conflict.cause().contains("which is dead"), conflict.cause());
-        assertStable(b);
+        assertStable(b, FIXED);
 
         String command = String.valueOf(conflict.command());
         assertTrue(command.startsWith("warren forget "), command);
@@ -139,13 +139,14 @@ class AddressTakeoverTest {
         assertTrue(String.valueOf(link).startsWith("wr"), "the packet ends on " + link);
         assertEquals(link, node.host().kernel().route(address));
         assertNotNull(agents.network().route(node.host(), address, c.container()), "the reply");
-        assertStable(b);
+        assertStable(b, address);
     }
 
-    /// Other changes are normal: a dead peer's routes follow the MTU of each path that is tried.
-    private void assertStable(Agent node) {
-        int reroutes = node.host().kernel().reroutes();
-        agents.pass(Duration.ofSeconds(35));
-        assertEquals(reroutes, node.host().kernel().reroutes(), "a route keeps moving");
+    private void assertStable(Agent node, IpAddress address) {
+        String link = node.host().kernel().route(address);
+        for (int i = 0; i < 140; i++) {
+            agents.pass(Duration.ofMillis(250));
+            assertEquals(link, node.host().kernel().route(address), "the route keeps moving");
+        }
     }
 }
