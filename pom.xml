@@ -55,6 +55,8 @@
     <test.excludedGroups/>
     <!-- JVMs that share a module's test classes: more where most of them wait for timers and processes. -->
     <test.forks>1</test.forks>
+    <!-- Whether test output goes to target/surefire-reports. The benchmarks print theirs. -->
+    <test.redirect>true</test.redirect>
     <maven.test.skip>false</maven.test.skip> <!-- its default, for where it is read below -->
     <nullaway.level>ERROR</nullaway.level>
     <!-- The launcher leaves it out: whoever only runs the product need not check its code. -->
@@ -247,7 +249,7 @@
             <!-- Fuzz targets take their corpus here, which needs no instrumentation. -->
             <jazzer.hooks>false</jazzer.hooks>
           </systemPropertyVariables>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <redirectTestOutputToFile>${test.redirect}</redirectTestOutputToFile>
         </configuration>
       </plugin>
       <plugin>

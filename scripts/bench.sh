@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|member|monitoring [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|member|monitoring|cni [COUNT]: the benchmarks that are system tests. They print their tables as they go.
 bench_nodes() {
     local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
     if [[ $1 == nodes ]]; then
@@ -14,8 +14,11 @@ bench_nodes() {
     elif [[ $1 == monitoring ]]; then
         need_browser
         test[0]=-Dtest=MonitoringBenchmark
+    elif [[ $1 == cni ]]; then
+        test=(-Dtest=CniBenchmark)
     fi
-    maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
+    maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true \
+        -Dtest.nodeArgs= -Dtest.redirect=false "${test[@]}"
 }
 
 bench() {
@@ -27,13 +30,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile) ;;
-        nodes | member | monitoring)
+        nodes | member | monitoring | cni)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member or monitoring)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring or cni)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

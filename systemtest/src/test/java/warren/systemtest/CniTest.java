@@ -290,67 +290,17 @@ final class CniTest {
         }
     }
 
-    /// Has a plugin add and remove a container, and prints how long each took, in microseconds.
-    private static final String ROUND =
-            """
-            call() {
-              start=${EPOCHREALTIME/./}
-              CNI_COMMAND=$1 CNI_CONTAINERID=race CNI_NETNS=/run/netns/race CNI_IFNAME=eth0 \\
-                CNI_PATH=/usr/lib/cni:/usr/libexec/cni PATH=/usr/lib/cni:/usr/libexec/cni:$PATH "$plugin" <<<"$configuration" >/dev/null
-              echo $((${EPOCHREALTIME/./} - start))
-            }
-            plugin=$0 configuration=$1
-            ip netns add race
-            call ADD
-            call DEL
-            ip netns delete race
-            """;
-
-    /// A pair without a bridge, as ours.
-    private static final String PTP =
-            """
-            {"cniVersion":"1.0.0","name":"race",
-             "ipam":{"type":"host-local","dataDir":"/run/ipam","ranges":[[{"subnet":"10.77.0.0/16"}]]}}""";
-
-    private static final int ROUNDS = 30;
-
-    /// The median times of `ADD` and `DEL`.
-    private record Times(List<Long> add, List<Long> delete) {
-        Times() {
-            this(new ArrayList<>(), new ArrayList<>());
-        }
-
-        void round(Machine machine, String plugin, String configuration) {
-            String[] line = {"bash", "-ec", ROUND, plugin, configuration};
-            List<String> times = machine.run(line).orFail().out().lines().toList();
-            add.add(Long.valueOf(times.getFirst()));
-            delete.add(Long.valueOf(times.getLast()));
-        }
-
-        static long median(List<Long> times) {
-            return times.stream().sorted().toList().get(times.size() / 2);
-        }
-    }
-
-    /// The aim is three times for `ADD`, and twice for `DEL`. Other work on the machine may double
-    /// that; a launcher that starts a JVM takes eight times. The reference plugins run on a machine
-    /// without an agent, which would look at what they make.
+    /// Starting a JVM would make each call many times slower; [CniBenchmark] measures the calls.
     @Test
-    @Tag("long")
-    void thePluginIsNotMuchSlowerThanPtpAndHostLocal() {
-        Times ptp = new Times();
-        Times warren = new Times();
-        for (int i = 0; i < ROUNDS; i++) {
-            ptp.round(outsider, "ptp", PTP);
-            warren.round(a.machine(), "warren", warren("1.0.0").toString());
-        }
-        requireRatio("ADD", Times.median(warren.add()), Times.median(ptp.add()), 6);
-        requireRatio("DEL", Times.median(warren.delete()), Times.median(ptp.delete()), 4);
-    }
-
-    private static void requireRatio(String command, long warren, long ptp, int most) {
-        String times = "%s: warren %d us, ptp and host-local %d us".formatted(command, warren, ptp);
-        System.out.println(times);
-        assertTrue(warren < most * ptp, times);
+    void thePluginStartsNoOtherProgram() {
+        namespace("web");
+        String script =
+                """
+                CNI_COMMAND=ADD CNI_CONTAINERID=web CNI_NETNS=/run/netns/web CNI_IFNAME=eth0 \\
+                  strace -f -e trace=execve -o /run/trace /opt/cni/bin/warren
+                """;
+        a.machine().runWithInput(warren("1.0.0").toString(), "sh", "-c", script).orFail();
+        String trace = a.machine().sh("grep execve /run/trace");
+        assertEquals(1, trace.lines().count(), trace);
     }
 }

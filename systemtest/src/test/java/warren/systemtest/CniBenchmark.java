@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.WarrenNode;
+
+/// `./dev bench cni`: the time of `ADD` and `DEL`, in turn with the reference plugins `ptp` and
+/// `host-local`. Those run on a machine without an agent, which would react to their links.
+@Tag("root")
+final class CniBenchmark {
+    /// Has a plugin add and remove a container, and prints how long each took, in microseconds.
+    private static final String ROUND =
+            """
+            call() {
+              start=${EPOCHREALTIME/./}
+              CNI_COMMAND=$1 CNI_CONTAINERID=race CNI_NETNS=/run/netns/race CNI_IFNAME=eth0 \\
+                CNI_PATH=$path PATH=$path:$PATH "$plugin" <<<"$configuration" >/dev/null
+              echo $((${EPOCHREALTIME/./} - start))
+            }
+            plugin=$0 configuration=$1 path=/opt/cni/bin:/usr/lib/cni:/usr/libexec/cni
+            ip netns add race
+            call ADD
+            call DEL
+            ip netns delete race
+            """;
+
+    /// A pair without a bridge, as ours.
+    private static final String PTP =
+            """
+            {"cniVersion":"1.0.0","name":"race",
+             "ipam":{"type":"host-local","dataDir":"/run/ipam","ranges":[[{"subnet":"10.77.0.0/16"}]]}}""";
+
+    private static final String WARREN =
+            """
+            {"cniVersion":"1.0.0","name":"warren","type":"warren"}""";
+
+    private static final int ROUNDS = 30;
+
+    /// The median times of `ADD` and `DEL`.
+    private record Times(List<Long> add, List<Long> delete) {
+        Times() {
+            this(new ArrayList<>(), new ArrayList<>());
+        }
+
+        void round(Machine machine, String plugin, String configuration) {
+            String[] line = {"bash", "-ec", ROUND, plugin, configuration};
+            List<String> times = machine.run(line).orFail().out().lines().toList();
+            add.add(Long.valueOf(times.getFirst()));
+            delete.add(Long.valueOf(times.getLast()));
+        }
+
+        static long median(List<Long> times) {
+            return times.stream().sorted().toList().get(times.size() / 2);
+        }
+    }
+
+    @Test
+    void addAndDelete() {
+        try (Lan lan = new Lan()) {
+            WarrenNode node = Dist.node(lan, "a", 1);
+            Machine reference = lan.machine("reference", 2);
+            node.init();
+            node.warren("cni", "enable").orFail();
+            Times ptp = new Times();
+            Times warren = new Times();
+            for (int i = 0; i < ROUNDS; i++) {
+                ptp.round(reference, "ptp", PTP);
+                warren.round(node.machine(), "warren", WARREN);
+            }
+            print("ADD", Times.median(warren.add()), Times.median(ptp.add()));
+            print("DEL", Times.median(warren.delete()), Times.median(ptp.delete()));
+        }
+    }
+
+    private static void print(String command, double warren, double ptp) {
+        System.out.printf(
+                "%s: Warren %.0f ms, ptp %.0f ms, ratio %.2f%n",
+                command, warren / 1000, ptp / 1000, warren / ptp);
+    }
+}
