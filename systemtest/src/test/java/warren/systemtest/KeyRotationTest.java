@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,49 +29,36 @@ final class KeyRotationTest {
 
     @Test
     void threeRotationsLoseNoPacket() {
-        assertLossless(Route.DIRECT, 3, false);
+        try (TwoSites sites = new TwoSites(Route.DIRECT, Dist.launcher())) {
+            sites.start("userspace");
+            assertLossless(sites, 3, false);
+        }
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void manyRotationsLoseNoPacket(Route route) {
-        assertLossless(route, ROTATIONS, false);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void simultaneousRotationsLoseNoPacket(Route route) {
-        assertLossless(route, ROTATIONS, true);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void aNodeThatMissedThreeRotationsReturns(Route route) {
-        assertReturns(route, sites -> sites.b);
-    }
-
-    @Test
-    @Tag("long")
-    void theOnlyRelayReturnsAfterMissingThreeRotations() {
-        assertReturns(Route.RELAYED, sites -> sites.hub);
-    }
-
-    private static void assertReturns(Route route, Function<TwoSites, WarrenNode> choice) {
+    void rotationsLoseNoPacketAndANodeThatMissedThreeReturns(Route route) {
         try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
             sites.start("userspace");
-            WarrenNode down = choice.apply(sites);
-            down.machine().reboot();
-            for (int i = 0; i < 3; i++) {
-                KeyRotations.rotate(
-                        sites.nodes().stream().filter(node -> node != down).toList(), () -> {});
+            assertLossless(sites, ROTATIONS, false);
+            assertLossless(sites, ROTATIONS, true);
+            assertReturns(sites, sites.b);
+            if (route == Route.RELAYED) {
+                assertReturns(sites, sites.hub);
             }
-            down.startAgent();
-            sites.awaitConnected();
-            sites.nodes().forEach(WarrenNode::awaitHealthy);
         }
+    }
+
+    private static void assertReturns(TwoSites sites, WarrenNode down) {
+        down.machine().reboot();
+        for (int i = 0; i < 3; i++) {
+            KeyRotations.rotate(
+                    sites.nodes().stream().filter(node -> node != down).toList(), () -> {});
+        }
+        down.startAgent();
+        sites.awaitConnected();
+        sites.nodes().forEach(WarrenNode::awaitHealthy);
     }
 
     @Test
@@ -113,28 +99,26 @@ final class KeyRotationTest {
     }
 
     /// @param together whether all nodes rotate at once; otherwise the two ends alternate
-    private static void assertLossless(Route route, int rotations, boolean together) {
-        try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
-            sites.start("userspace");
-            Set<List<String>> paths = new LinkedHashSet<>();
-            Traffic traffic = new Traffic(sites);
-            for (int i = 0; i < rotations; i++) {
-                KeyRotations.rotate(
-                        together ? sites.nodes() : List.of(i % 2 == 0 ? sites.a : sites.b),
-                        () -> paths.add(sites.paths()));
-            }
-            Traffic.Result result = traffic.stop();
-            paths.add(sites.paths());
-            System.out.printf(
-                    "%s, %d rotations, together=%b: %s%n", route, rotations, together, result);
-            assertAll(
-                    () ->
-                            assertEquals(
-                                    List.of(),
-                                    result.lostPings(),
-                                    () -> sites.a.log() + "\n" + sites.b.log()),
-                    () -> assertEquals(0, result.lostSegments(), "lost TCP segments"),
-                    () -> assertEquals(Set.of(sites.expectedPaths()), paths));
+    private static void assertLossless(TwoSites sites, int rotations, boolean together) {
+        Set<List<String>> paths = new LinkedHashSet<>();
+        Traffic traffic = new Traffic(sites);
+        for (int i = 0; i < rotations; i++) {
+            KeyRotations.rotate(
+                    together ? sites.nodes() : List.of(i % 2 == 0 ? sites.a : sites.b),
+                    () -> paths.add(sites.paths()));
         }
+        Traffic.Result result = traffic.stop();
+        paths.add(sites.paths());
+        String report = "%d rotations, together=%b: %s".formatted(rotations, together, result);
+        System.out.println(report);
+        assertAll(
+                report,
+                () ->
+                        assertEquals(
+                                List.of(),
+                                result.lostPings(),
+                                () -> sites.a.log() + "\n" + sites.b.log()),
+                () -> assertEquals(0, result.lostSegments(), "lost TCP segments"),
+                () -> assertEquals(Set.of(sites.expectedPaths()), paths));
     }
 }
