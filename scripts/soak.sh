@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-soaks=(seeds alone large kernels)
+soaks=(seeds alone large kernels docker upgrades)
 
 # soak_command [SOAK [REGEX]]: the expression selects classes for `seeds` and `alone`.
 soak_command() {
@@ -62,5 +62,16 @@ soak_large() {
 soak_kernels() {
     local suite
     for suite in "${debian_suites[@]:?}"; do step "$suite guest" kernel_tests "$suite"; done
+    return 0
+}
+
+# All Docker tests with the oldest supported Docker.
+soak_docker() { docker_tests 20.10; }
+
+# Installs the package over each earlier release, under systemd in an emulated guest.
+soak_upgrades() {
+    local scenario
+    package_command deb || return
+    for scenario in copied packaged; do check "package life cycle, $scenario" lifecycle_test "$scenario"; done
     return 0
 }

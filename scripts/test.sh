@@ -73,7 +73,7 @@ system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
     for suite in "${debian_suites[@]:?}"; do only_with_all step "nft of $suite" nft_tests "$suite"; done
-    only_with_all step "Docker 20.10" docker_tests 20.10
+    only_with_all step "Docker 20.10" docker_tests 20.10 --exclude-tag long
 }
 
 module_lane() {
@@ -110,17 +110,18 @@ portable_packages() {
 }
 
 package_lane() {
-    local suite scenario packages=$root/systemtest/packages
+    local suite packages=$root/systemtest/packages
     lower_priority
     only_with_all step "building the packages" portable_packages || return
     only_with_all check "lintian and package size" "$packages" lintian
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
-    for scenario in fresh copied packaged; do
-        only_with_all check "package life cycle, $scenario" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
-    done
+    only_with_all check "package life cycle" lifecycle_test fresh
 }
+
+# lifecycle_test SCENARIO: with the package that was built last.
+lifecycle_test() { "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$1"; }
 
 # only_with_all step|check NAME COMMAND...
 only_with_all() {
