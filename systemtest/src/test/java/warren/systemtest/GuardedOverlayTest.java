@@ -315,8 +315,8 @@ final class GuardedOverlayTest {
                 .sh(
                         """
                 nft 'add table ip untracked
-                     add chain ip untracked out { type filter hook output priority -300; }
-                     add rule ip untracked out ip daddr 10.9.0.9 notrack'
+                     add chain ip untracked outgoing { type filter hook output priority -300; }
+                     add rule ip untracked outgoing ip daddr 10.9.0.9 notrack'
                 """);
         try {
             String own =
