@@ -37,7 +37,7 @@ final class UnderlayRoutes {
         return addresses.isEmpty()
                 ? null
                 : ProblemCode.NO_UNDERLAY_ROUTE.of(
-                        "this host has no route to " + peer + " at " + advertised,
+                        "this host has no route to any address for " + peer + ": " + addresses,
                         "restore its network connection, or check `ip route`");
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.MemoryNetwork;
@@ -45,6 +46,14 @@ final class UnderlayRoutesTest {
         HostPort at = HostPort.parse(advertised.replace("ROUTED", routed), 51820);
         Finding found = UnderlayRoutes.problem(kernel, "b", List.of(at), way);
         assertEquals(reported ? "no-underlay-route" : null, found == null ? null : found.code());
+    }
+
+    @Test
+    void namesTheRelayOfAPeerWithoutEndpoints() throws IOException {
+        Way way = new Way.Relayed(endpoint("203.0.113.2"), new NodeId(1, 1), 1280);
+        assertEquals(
+                "this host has no route to any address for b: [203.0.113.2]",
+                UnderlayRoutes.problem(kernel, "b", List.of(), way).cause());
     }
 
     private Endpoint endpoint(String address) {
