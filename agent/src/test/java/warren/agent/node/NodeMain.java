@@ -23,7 +23,7 @@ public final class NodeMain {
                 #!/bin/sh
                 export WARREN_LAUNCHER=$0
                 exec '%s/bin/java' -XX:+UseSerialGC -XX:-UsePerfData -XX:TieredStopAtLevel=1 -Xmx128m \\
-                    -XX:CompileThresholdScaling=10 --enable-native-access=ALL-UNNAMED -cp '%s' warren.agent.node.NodeMain "$@"
+                    --enable-native-access=ALL-UNNAMED -cp '%s' warren.agent.node.NodeMain "$@"
                 """
                         .formatted(
                                 System.getProperty("java.home"),
