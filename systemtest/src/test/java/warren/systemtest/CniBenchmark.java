@@ -29,10 +29,10 @@ final class CniBenchmark {
             ip netns delete race
             """;
 
-    /// A pair without a bridge, as ours.
+    /// A veth pair with masquerading and without a bridge, like ours.
     private static final String PTP =
             """
-            {"cniVersion":"1.0.0","name":"race",
+            {"cniVersion":"1.0.0","name":"race","ipMasq":true,
              "ipam":{"type":"host-local","dataDir":"/run/ipam","ranges":[[{"subnet":"10.77.0.0/16"}]]}}""";
 
     private static final String WARREN =
