@@ -68,7 +68,7 @@ test_project() {
     concurrently system_lane module_lane guest_lane package_lane
 }
 
-# System tests mostly wait for timers and processes. The other lanes are CPU-bound, and run at a lower priority.
+# System tests mostly wait for timers and processes. The module and guest lanes are CPU-bound, and run at a lower priority.
 system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
@@ -109,9 +109,9 @@ portable_packages() {
     package_command deb rpm tar
 }
 
+# The longest chain that can use only one core, so it keeps its priority.
 package_lane() {
     local suite packages=$root/systemtest/packages
-    lower_priority
     only_with_all step "building the packages" portable_packages || return
     only_with_all check "lintian and package size" "$packages" lintian
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
