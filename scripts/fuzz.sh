@@ -17,19 +17,7 @@ brief_fuzz() {
 }
 
 # fuzz_all SECONDS <TARGETS: each in a JVM of its own, as Jazzer wants it, and as many at once as there are processors.
-fuzz_all() {
-    local seconds=$1 source target running=() verdict=0
-    while read -r source target; do
-        if ((${#running[@]} == $(nproc))); then
-            wait "${running[0]}" || verdict=1
-            running=("${running[@]:1}")
-        fi
-        fuzz_one "$source" "$target" "$seconds" &
-        running+=($!)
-    done
-    for target in "${running[@]}"; do wait "$target" || verdict=1; done
-    return $verdict
-}
+fuzz_all() { concurrently "$(nproc)" fuzz_one "$1"; }
 
 # Lines of: source file, class#method.
 fuzz_targets() {
@@ -49,7 +37,7 @@ fuzz_targets() {
 }
 
 fuzz_one() {
-    local source=$1 target=$2 seconds=$3 module class_path log
+    local seconds=$1 source=$2 target=$3 module class_path log
     module=${source#./}
     module=${module%%/src/*}
     log="$root/$module/target/fuzz-${target##*.}.log"

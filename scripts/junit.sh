@@ -40,7 +40,8 @@ test_classes() {
 test_methods() {
     local reports
     reports=$(mktemp -d "$results/list.XXXX")
-    dry_run "$(class_path "$1")" "$reports" --select-class "$2" --exclude-tag 'kernel | soak' >&2
+    dry_run "$(class_path "$1")" "$reports" --select-class "$2" --exclude-tag 'kernel | soak' >&2 ||
+        record failed '' "$2" "could not list its tests"
     awk -f "$root/scripts/read-report.awk" "$reports/TEST-junit-jupiter.xml" | cut -f 3 | sed 's/[([].*//; s/.*#//' | sort -u
 }
 

@@ -74,17 +74,18 @@ step() {
     return 1
 }
 
-# concurrently FUNCTION...: runs each in a job of its own, and waits for all of them.
-concurrently() {
-    local job jobs=()
+# concurrently LIMIT [COMMAND...] <LINES: appends each line's words to the command and runs it in a job of its own, at
+# most LIMIT at a time. Waits for all of them.
+concurrently() (
     trap 'trap - TERM; kill 0' INT # background jobs ignore Ctrl-C
-    for job; do
-        "$job" &
-        jobs+=($!)
+    while read -ra words; do
+        while (($(jobs -rp | wc -l) >= $1)); do sleep 0.2; done
+        # Each job checks its own status, which the shell forgets once the process ID is reused. 1 is a failure that
+        # `step` has recorded.
+        { ("${@:2}" "${words[@]}") || (($? == 1)) || record failed '' "background job" killed; } </dev/null &
     done
-    # Status 1 is a failure that `step` has recorded.
-    for job in "${jobs[@]}"; do wait "$job" || (($? == 1)) || record failed '' "background job" killed; done
-}
+    wait
+)
 
 # check NAME COMMAND...: counts a command as one test.
 check() { step "$@" && record passed '' "$1"; }

@@ -20,30 +20,32 @@ soak_command() {
 
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
 soak_seeds() {
-    local module classes seed first=${WARREN_SEED:?}
+    local module classes
     for module in $(all_modules); do
         mapfile -t classes < <(test_classes "$module" '"warren[.]seed"' | grep -E -- "$1")
         ((${#classes[@]} > 0)) || continue
-        for ((seed = first; seed < first + 50; seed++)); do
-            WARREN_SEED=$seed step "$module with seed $seed" \
-                run_junit "seed $seed" "$module" --exclude-tag soak "${classes[@]/#/--select-class=}"
-        done
+        seq "${WARREN_SEED:?}" $((WARREN_SEED + 49)) | concurrently "$(nproc)" run_with_seed
     done
-    return 0
 }
 
-# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture.
+# run_with_seed SEED: the caller's module and classes.
+run_with_seed() {
+    WARREN_SEED=$1 step "$module with seed $1" \
+        run_junit "seed $1" "$module" --exclude-tag soak "${classes[@]/#/--select-class=}"
+}
+
+# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Most wait for processes.
 soak_alone() {
-    local module class method
+    local module class
     for module in $(all_modules); do
         for class in $(test_classes "$module" '@BeforeAll|PER_CLASS' | grep -E -- "$1"); do
-            for method in $(test_methods "$module" "$class"); do
-                step "$class#$method" run_junit alone "$module" --select-class "$class" --include-methodname ".*#$method"
-            done
+            test_methods "$module" "$class" | sed "s/^/$module $class /"
         done
-    done
-    return 0
+    done | concurrently $((2 * $(nproc))) run_alone
 }
+
+# run_alone MODULE CLASS METHOD
+run_alone() { step "$2#$3" run_junit alone "$1" --select-class "$2" --include-methodname ".*#$3"; }
 
 # The simulations and crowds at full size.
 soak_large() {

@@ -65,7 +65,7 @@ test_project() {
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    concurrently system_lane module_lane guest_lane package_lane
+    printf '%s\n' system_lane module_lane guest_lane package_lane | concurrently 4
 }
 
 # System tests mostly wait for timers and processes. The module and guest lanes are CPU-bound, and run at a lower priority.

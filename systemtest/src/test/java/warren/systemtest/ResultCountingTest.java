@@ -182,10 +182,24 @@ final class ResultCountingTest {
     @Test
     void aKilledJobFailsAndTheOthersFinish() {
         assertSummary(
-                "dies() { kill -9 $BASHPID; }; passes() { check ok true; }; concurrently dies passes",
-                1,
-                "FAILED background job: killed",
-                "1 passed, 1 failed, 0 skipped");
+                """
+                dies() { kill -9 $BASHPID; }
+                passes() { check ok true; }
+                printf '%s\\n' dies passes | concurrently 2""",
+                1, "FAILED background job: killed", "1 passed, 1 failed, 0 skipped");
+    }
+
+    @Test
+    void jobsOverlapUpToTheLimit() {
+        assertSummary(
+                """
+                alone() { mkdir lock && sleep 0.3 && rmdir lock; }
+                printf '%s alone\\n' a b c | concurrently 1 check
+                mkfifo pipe
+                reader() { timeout 60 cat pipe; }
+                writer() { timeout 60 tee pipe; }
+                printf '%s\\n' 'd reader' 'e writer' | concurrently 2 check""",
+                0, "5 passed, 0 failed, 0 skipped");
     }
 
     private void git(String... arguments) {
