@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
@@ -143,11 +144,14 @@ final class HostRoutesTest {
     }
 
     private static void assertCleared(String code, String fault) {
+        // The kernel's notification is asynchronous. Without it the agent would take a minute.
+        Duration limit = Duration.ofSeconds(30);
         a.machine().sh(fault);
+        Await.until("a finding for " + fault, limit, () -> !findings(a).isEmpty());
         List<Finding> found = findings(a);
         assertEquals(List.of(code), found.stream().map(Finding::code).toList(), fault + found);
         a.machine().sh(Objects.requireNonNull(found.getFirst().command()));
-        assertEquals(List.of(), findings(a), fault);
+        Await.until("the command clears " + fault, limit, () -> findings(a).isEmpty());
     }
 
     @Test
