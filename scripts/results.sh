@@ -30,7 +30,7 @@ counted() {
     mkdir -p "$results"
     touch "$results/results.tsv" "$results/times.tsv"
     say "WARREN_SEED=$WARREN_SEED"
-    ("$@") || grep -q ^failed "$results/results.tsv" || record failed '' "test run" "ended early"
+    fail_unless_recorded "test run" "$@"
     print_slowest_classes >&2
     say "took $((SECONDS - run_began)) s with WARREN_SEED=$WARREN_SEED"
     awk -f "$root/scripts/count-results.awk" "$results/results.tsv"
@@ -63,6 +63,17 @@ record_unavailable() {
     if in_ci; then record failed '' "$@"; else record skipped '' "$@"; fi
 }
 
+# fail_unless_recorded NAME COMMAND...: for a command that records its own failures, but may be killed or exit first.
+fail_unless_recorded() {
+    local status=0
+    ("${@:2}") || status=$?
+    if ((status > 128)); then
+        record failed '' "$1" killed
+    elif ((status != 0)) && ! grep -q ^failed "$results/results.tsv"; then
+        record failed '' "$1" "ended early"
+    fi
+}
+
 # step NAME COMMAND...: records a failure if the command fails.
 step() {
     local began=$SECONDS status=0
@@ -80,9 +91,8 @@ concurrently() (
     trap 'trap - TERM; kill 0' INT # background jobs ignore Ctrl-C
     while read -ra words; do
         while (($(jobs -rp | wc -l) >= $1)); do sleep 0.2; done
-        # Each job checks its own status, which the shell forgets once the process ID is reused. 1 is a failure that
-        # `step` has recorded.
-        { ("${@:2}" "${words[@]}") || (($? == 1)) || record failed '' "background job" killed; } </dev/null &
+        # Each job checks its own status, which the shell forgets once the process ID is reused.
+        fail_unless_recorded "background job" "${@:2}" "${words[@]}" </dev/null &
     done
     wait
 )

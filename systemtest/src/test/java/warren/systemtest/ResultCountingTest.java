@@ -190,6 +190,16 @@ final class ResultCountingTest {
     }
 
     @Test
+    void aJobThatExitsWithoutAResultFails() {
+        assertSummary(
+                """
+                aborts() { exit 1; }
+                passes() { check ok true; }
+                printf '%s\\n' aborts passes | concurrently 2""",
+                1, "FAILED background job: ended early", "1 passed, 1 failed, 0 skipped");
+    }
+
+    @Test
     void jobsOverlapUpToTheLimit() {
         assertSummary(
                 """
