@@ -24,14 +24,15 @@ soak_seeds() {
     for module in $(all_modules); do
         mapfile -t classes < <(test_classes "$module" '"warren[.]seed"' | grep -E -- "$1")
         ((${#classes[@]} > 0)) || continue
-        seq "${WARREN_SEED:?}" $((WARREN_SEED + 49)) | concurrently "$(nproc)" run_with_seed
+        seq "${WARREN_SEED:?}" $((WARREN_SEED + 49)) | concurrently "$(nproc)" run_with_seed "$module" "${classes[*]}"
     done
 }
 
-# run_with_seed SEED: the caller's module and classes.
+# run_with_seed MODULE 'CLASS...' SEED
 run_with_seed() {
-    WARREN_SEED=$1 step "$module with seed $1" \
-        run_junit "seed $1" "$module" --exclude-tag soak "${classes[@]/#/--select-class=}"
+    local classes
+    read -ra classes <<<"$2"
+    WARREN_SEED=$3 step "$1 with seed $3" run_junit "seed $3" "$1" --exclude-tag soak "${classes[@]/#/--select-class=}"
 }
 
 # soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Most wait for processes.

@@ -7,9 +7,6 @@ set -eEuo pipefail
 trap 'echo "FAILED ${BASH_SOURCE[0]:-}:$LINENO: $BASH_COMMAND" >&2' ERR
 trap 'journalctl --output=short-monotonic >journal' EXIT
 
-# The optimizing compiler would take minutes under emulation. systemtest/packages runs with the default flags.
-WARREN_JAVA_OPTS=$(<jvm-flags)
-export WARREN_JAVA_OPTS
 systemctl import-environment WARREN_JAVA_OPTS
 
 # The address of the container on the second node.
