@@ -3,6 +3,8 @@ package warren.systemtest;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
@@ -41,7 +43,7 @@ final class CniBenchmark {
 
     private static final int ROUNDS = 30;
 
-    /// The median times of `ADD` and `DEL`.
+    /// The times of `ADD` and `DEL` in each round, in microseconds.
     private record Times(List<Long> add, List<Long> delete) {
         Times() {
             this(new ArrayList<>(), new ArrayList<>());
@@ -52,10 +54,6 @@ final class CniBenchmark {
             List<String> times = machine.run(line).orFail().out().lines().toList();
             add.add(Long.valueOf(times.getFirst()));
             delete.add(Long.valueOf(times.getLast()));
-        }
-
-        static long median(List<Long> times) {
-            return times.stream().sorted().toList().get(times.size() / 2);
         }
     }
 
@@ -72,14 +70,21 @@ final class CniBenchmark {
                 ptp.round(reference, "ptp", PTP);
                 warren.round(node.machine(), "warren", WARREN);
             }
-            print("ADD", Times.median(warren.add()), Times.median(ptp.add()));
-            print("DEL", Times.median(warren.delete()), Times.median(ptp.delete()));
+            print("ADD", warren.add(), ptp.add());
+            print("DEL", warren.delete(), ptp.delete());
         }
     }
 
-    private static void print(String command, double warren, double ptp) {
+    private static void print(String command, List<Long> warren, List<Long> ptp) {
         System.out.printf(
                 "%s: Warren %.0f ms, ptp %.0f ms, ratio %.2f%n",
-                command, warren / 1000, ptp / 1000, warren / ptp);
+                command,
+                median(round -> warren.get(round) / 1000.0),
+                median(round -> ptp.get(round) / 1000.0),
+                median(round -> (double) warren.get(round) / ptp.get(round)));
+    }
+
+    private static double median(IntToDoubleFunction ofRound) {
+        return IntStream.range(0, ROUNDS).mapToDouble(ofRound).sorted().toArray()[ROUNDS / 2];
     }
 }
