@@ -27,7 +27,7 @@ install_command() {
     need_commands nft nsenter
     want_ipsec_mb
     build_if_stale
-    build_packages "$packages" '' "$format" || exit 1
+    build_packages "$packages" local "$format" || exit 1
     "install_$format" "$packages"/*."$format"* || die "the installation failed"
     say "installed; the package is in $packages"
 }

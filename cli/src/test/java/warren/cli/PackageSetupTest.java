@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Package installation with mocks of apt-get and dnf.
@@ -61,6 +62,33 @@ final class PackageSetupTest {
         assertEquals(List.of(), shell.calls("dnf install"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "install_command, '', --quick",
+        "package_command deb, '', ''",
+        "package_command --quick deb, --quick, --quick"
+    })
+    void onlyAQuickPackageLacksAotCachesAndOnlyAReleaseIsCompressedFully(
+            String command, String stageOption, String formatOption) throws Exception {
+        for (String tool : "apt-get ls nft nsenter sed strip tr unzip".split(" ", -1)) {
+            shell.mock(tool, "");
+        }
+        shell.script("mocks/stage", "echo \"stage [$3]\" >>../../calls");
+        shell.script("mocks/build-deb", "echo \"deb [$4]\" >>../../calls; touch $3/warren.deb");
+        shell.succeed(
+                """
+                cp mocks/* packaging
+                . "$PACKAGING/../scripts/package.sh"
+                . "$PACKAGING/../scripts/install.sh"
+                build_if_stale() { :; }
+                want_ipsec_mb() { :; }
+                WARREN_JAVA_HOME=$root/fixture
+                """
+                        + command);
+        assertEquals(List.of("stage [" + stageOption + "]"), shell.calls("stage"));
+        assertEquals(List.of("deb [" + formatOption + "]"), shell.calls("deb"));
+    }
+
     /// Builds a package up to the step that runs `jlink`.
     private void stage(String preparation) throws Exception {
         for (String tool : List.of("strip", "unzip")) {
@@ -72,7 +100,7 @@ final class PackageSetupTest {
 
                         echo 'exit 1' >packaging/stage
                         . "$PACKAGING/../scripts/package.sh"
-                        WARREN_JAVA_HOME=$root/fixture build_packages output '' rpm
+                        WARREN_JAVA_HOME=$root/fixture build_packages output release rpm
                         """,
                 "could not stage");
     }
