@@ -71,10 +71,11 @@ soak_kernels() {
 # All Docker tests with the oldest supported Docker.
 soak_docker() { docker_tests 20.10; }
 
-# Installs the package over each earlier release, under systemd in an emulated guest.
+# Installs, upgrades and removes the package under systemd, in a guest.
 soak_upgrades() {
-    local scenario
     package_command deb || return
-    for scenario in copied packaged; do check "package life cycle, $scenario" lifecycle_test "$scenario"; done
-    return 0
+    printf '%s\n' fresh copied packaged | concurrently "$(nproc)" run_lifecycle
 }
+
+# run_lifecycle SCENARIO
+run_lifecycle() { check "package life cycle, $1" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$1"; }

@@ -59,16 +59,19 @@ test_module() {
 
 test_project() {
     local modules maven_arguments
-    if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
-    if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    printf '%s\n' system_lane module_lane guest_lane package_lane | concurrently 4
+    printf '%s_lane\n' lint system module guest package other_kernels fuzz | concurrently 4
 }
 
-# System tests mostly wait for timers and processes. The module and guest lanes are CPU-bound, and run at a lower priority.
+lint_lane() {
+    if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
+    if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
+}
+
+# System tests mostly wait for timers and processes. The lanes that are CPU-bound run at a lower priority.
 system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
@@ -87,14 +90,25 @@ module_lane() {
 }
 
 guest_lane() {
-    local suite options=(--exclude-tag long) fuzz_target='DatagramFuzzTest#deviceTakesAnyDatagram$'
-    [[ ! $all ]] || options=(--exclude-tag soak) fuzz_target=''
+    local excluded=long
+    [[ ! $all ]] || excluded=soak
     lower_priority
-    step "${default_suite:?} guest" kernel_tests "$default_suite" "${options[@]}"
+    step "${default_suite:?} guest" kernel_tests "$default_suite" --exclude-tag "$excluded"
+}
+
+other_kernels_lane() {
+    local suite
+    lower_priority
     for suite in "${debian_suites[@]}"; do
         [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite" --exclude-tag long
     done
-    step fuzzing brief_fuzz "$fuzz_target"
+}
+
+fuzz_lane() {
+    local target='DatagramFuzzTest#deviceTakesAnyDatagram$'
+    [[ ! $all ]] || target=''
+    lower_priority
+    step fuzzing brief_fuzz "$target"
 }
 
 lower_priority() { renice -n 5 "$BASHPID" >/dev/null; }
@@ -109,7 +123,7 @@ portable_packages() {
     package_command deb rpm tar
 }
 
-# The longest chain that can use only one core, so it keeps its priority.
+# A long chain that can use only one core, so it keeps its priority.
 package_lane() {
     local suite packages=$root/systemtest/packages
     only_with_all step "building the packages" portable_packages || return
@@ -117,11 +131,7 @@ package_lane() {
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
-    only_with_all check "package life cycle" lifecycle_test fresh
 }
-
-# lifecycle_test SCENARIO: with the package that was built last.
-lifecycle_test() { "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$1"; }
 
 # only_with_all step|check NAME COMMAND...
 only_with_all() {
