@@ -59,16 +59,13 @@ test_module() {
 
 test_project() {
     local modules maven_arguments
+    if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
+    if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    printf '%s_lane\n' lint system module guest package other_kernels fuzz | concurrently 4
-}
-
-lint_lane() {
-    if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
-    if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
+    printf '%s_lane\n' system module guest package other_kernels fuzz | concurrently 4
 }
 
 # System tests mostly wait for timers and processes. The lanes that are CPU-bound run at a lower priority.
