@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
 import warren.net.PeerState;
 import warren.net.PublicKey;
 
@@ -36,13 +37,15 @@ public final class PeerWatch {
     /// @param asked when something was first sent that is unanswered; null where nothing is
     /// @param trying since when the peer asks for a session and none comes about; null where it
     ///     does not. Its messages arrive here, and the answers do not reach it
+    /// @param handshakeEndpoint the peer's endpoint when `lastHandshake` was first seen
     public record Contact(
             long rxBytes,
             long txBytes,
             Instant sinceNews,
             @Nullable Instant asked,
             @Nullable Instant trying,
-            @Nullable Instant lastHandshake) {
+            @Nullable Instant lastHandshake,
+            @Nullable Endpoint handshakeEndpoint) {
 
         /// Since when the peer does not answer; null where it does, or still has time to.
         public @Nullable Instant silentSince(Instant now) {
@@ -62,11 +65,17 @@ public final class PeerWatch {
         public boolean isConnected(Instant now) {
             return PeerState.isFresh(lastHandshake, now) && !isSilent(now);
         }
+
+        /// Whether the current session began at this endpoint, which proves both directions.
+        /// Roaming proves only that packets arrive from there.
+        public boolean isConnectedAt(Endpoint endpoint, Instant now) {
+            return isConnected(now) && endpoint.equals(handshakeEndpoint);
+        }
     }
 
     private volatile Map<NodeId, Contact> contacts = Map.of();
 
-    private record Handshake(PublicKey key, Instant at) {}
+    private record Handshake(PublicKey key, Instant at, @Nullable Endpoint endpoint) {}
 
     private final Map<NodeId, Handshake> handshakes = new HashMap<>();
 
@@ -85,17 +94,22 @@ public final class PeerWatch {
     }
 
     /// The device forgets a peer's last handshake when its key changes.
-    private @Nullable Instant lastHandshake(NodeId id, PeerState peer) {
-        if (peer.lastHandshake() != null) {
-            handshakes.put(id, new Handshake(peer.publicKey(), peer.lastHandshake()));
-            return peer.lastHandshake();
-        }
+    private @Nullable Handshake lastHandshake(NodeId id, PeerState peer) {
         Handshake earlier = handshakes.get(id);
-        return earlier == null || earlier.key.equals(peer.publicKey()) ? null : earlier.at;
+        Instant at = peer.lastHandshake();
+        if (at == null) {
+            return earlier == null || earlier.key.equals(peer.publicKey()) ? null : earlier;
+        }
+        Endpoint current = peer.endpoint() == null ? null : peer.endpoint().withoutSource();
+        Endpoint endpoint = earlier != null && earlier.at.equals(at) ? earlier.endpoint : current;
+        Handshake last = new Handshake(peer.publicKey(), at, endpoint);
+        handshakes.put(id, last);
+        return last;
     }
 
     private static Contact next(
-            @Nullable Contact last, PeerState peer, @Nullable Instant handshake, Instant now) {
+            @Nullable Contact last, PeerState peer, @Nullable Handshake session, Instant now) {
+        Instant handshake = session == null ? null : session.at;
         boolean answers = peer.rxBytes() > 0; // or all that was sent is unanswered
         Contact since =
                 last != null && peer.rxBytes() == last.rxBytes && peer.txBytes() >= last.txBytes
@@ -106,6 +120,7 @@ public final class PeerWatch {
                                 now,
                                 null,
                                 last == null ? null : last.trying,
+                                null,
                                 null);
         Instant asked = since.asked;
         if (asked == null) {
@@ -120,6 +135,13 @@ public final class PeerWatch {
         } else if (trying == null && last != null && peer.rxBytes() > last.rxBytes) {
             trying = now;
         }
-        return new Contact(since.rxBytes, since.txBytes, since.sinceNews, asked, trying, handshake);
+        return new Contact(
+                since.rxBytes,
+                since.txBytes,
+                since.sinceNews,
+                asked,
+                trying,
+                handshake,
+                session == null ? null : session.endpoint);
     }
 }

@@ -3,6 +3,7 @@ package warren.agent.why;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -14,13 +15,16 @@ import warren.agent.health.Health;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
+import warren.agent.path.Way;
 import warren.agent.probe.Prober;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.report.PeerSummary;
+import warren.agent.tunnel.PeerWatch;
 import warren.agent.why.Places.Place;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.control.Explanation;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
@@ -97,7 +101,7 @@ public final class Inquiries implements AutoCloseable {
                         host,
                         gossip,
                         reconciler::contacts,
-                        peer -> reconciler.ways().relay(peer) != null,
+                        peer -> hasRelayedSession(reconciler, peer, host.instant()),
                         parts.local,
                         tester::testAll);
         this.examiner = new Examiner(parts, lookout, places, questioner, tester, health);
@@ -105,6 +109,14 @@ public final class Inquiries implements AutoCloseable {
         this.matrix = new PathMatrix(parts, questioner, health);
         this.answers = new Answers(host, gossip, lookout, questioner, examiner, ping, matrix);
         this.doctor = new Doctor(parts, questioner, health);
+    }
+
+    /// A selected relay is not enough: it is also tried when no path works at all.
+    private static boolean hasRelayedSession(Reconciler reconciler, NodeId peer, Instant now) {
+        PeerWatch.Contact contact = reconciler.contacts().get(peer);
+        return reconciler.ways().all().get(peer) instanceof Way.Relayed path
+                && contact != null
+                && contact.isConnectedAt(path.relay(), now);
     }
 
     public Health health() {

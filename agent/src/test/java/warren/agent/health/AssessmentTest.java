@@ -230,7 +230,7 @@ class AssessmentTest {
     void aliveWithASessionIsNotConnectedIfPingsGoUnanswered() {
         List<Member> all =
                 IntStream.range(0, 3).mapToObj(i -> member(i, MemberState.ALIVE)).toList();
-        PeerWatch.Contact session = new PeerWatch.Contact(1, 1, NOW, null, null, NOW);
+        PeerWatch.Contact session = new PeerWatch.Contact(1, 1, NOW, null, null, NOW, null);
         Connections found =
                 Connections.of(
                         all,

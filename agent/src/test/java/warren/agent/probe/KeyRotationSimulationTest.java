@@ -169,7 +169,8 @@ class KeyRotationSimulationTest {
             if (changed || rotation.needsPass(host.nanoTime())) {
                 Map<NodeId, PeerWatch.Contact> contacts = new HashMap<>();
                 PeerWatch.Contact active =
-                        new PeerWatch.Contact(1, 1, host.instant(), null, null, host.instant());
+                        new PeerWatch.Contact(
+                                1, 1, host.instant(), null, null, host.instant(), null);
                 nodes.values().stream()
                         .filter(this::reaches)
                         .forEach(peer -> contacts.put(peer.identity.id(), active));

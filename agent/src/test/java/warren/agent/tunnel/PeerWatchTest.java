@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
@@ -22,8 +24,12 @@ class PeerWatchTest {
     private final PeerWatch watch = new PeerWatch();
 
     private void look(long second, long handshake, long rx, long tx) {
+        look(second, handshake, rx, tx, null);
+    }
+
+    private void look(long second, long handshake, long rx, long tx, Endpoint at) {
         Instant last = handshake < 0 ? null : START.plusSeconds(handshake);
-        PeerState peer = new PeerState(KEY, PresharedKey.none(), null, last, rx, tx, 25, List.of());
+        PeerState peer = new PeerState(KEY, PresharedKey.none(), at, last, rx, tx, 25, List.of());
         watch.observe(Map.of(PEER, peer), START.plusSeconds(second));
     }
 
@@ -83,6 +89,29 @@ class PeerWatchTest {
             look(second, 0, 500, 532 + second / 25 * 32);
             assertFalse(isSilent(second + 60), "at " + second);
         }
+    }
+
+    @Test
+    void onlyAHandshakeShowsThatAnEndpointWorks() {
+        Endpoint direct = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
+        Endpoint relay = Endpoint.of(IpAddress.parse("192.0.2.2"), 51822);
+        look(0, 0, 500, 500, direct);
+        assertTrue(isConnectedAt(direct, 0));
+        assertFalse(isConnectedAt(relay, 0));
+
+        look(3, 0, 648, 900, relay); // the peer's initiation arrives, and the response is lost
+        assertFalse(isConnectedAt(relay, 3));
+        look(4, -1, 0, 148, relay); // the peer is added again, for a new session
+        assertFalse(isConnectedAt(relay, 4));
+
+        look(5, 5, 92, 180, relay);
+        assertTrue(isConnectedAt(relay, 5));
+        assertFalse(isConnectedAt(direct, 5));
+        assertFalse(isConnectedAt(relay, 3600));
+    }
+
+    private boolean isConnectedAt(Endpoint at, long second) {
+        return watch.contacts().get(PEER).isConnectedAt(at, START.plusSeconds(second));
     }
 
     @Test
