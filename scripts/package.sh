@@ -25,7 +25,7 @@ package_command() {
 build_packages() (
     output=$1 work=$root/target/packaging stage_options=() format_options=()
     [[ $2 != quick ]] || stage_options=(--quick)
-    [[ $2 == release ]] || format_options=(--quick)
+    [[ $2 == release ]] || format_options=(--fast-compression)
     shift 2
     [[ $(uname -m) =~ ^(x86_64|aarch64)$ ]] || die "packages need an amd64 or arm64 machine"
     need_jdk

@@ -64,9 +64,9 @@ final class PackageSetupTest {
 
     @ParameterizedTest
     @CsvSource({
-        "install_command, '', --quick",
+        "install_command, '', --fast-compression",
         "package_command deb, '', ''",
-        "package_command --quick deb, --quick, --quick"
+        "package_command --quick deb, --quick, --fast-compression"
     })
     void onlyAQuickPackageLacksAotCachesAndOnlyAReleaseIsCompressedFully(
             String command, String stageOption, String formatOption) throws Exception {
