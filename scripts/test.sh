@@ -65,10 +65,11 @@ test_project() {
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
-    printf '%s_lane\n' system module guest package other_kernels fuzz | concurrently 4
+    printf '%s_lane\n' system module guest package other_kernels fresh_machine fuzz | concurrently 4
 }
 
-# System tests mostly wait for timers and processes. The lanes that are CPU-bound run at a lower priority.
+# System tests mostly wait for timers and processes, so the lanes that can fill every core run at a lower priority.
+# The guests and packages keep theirs: each is a long chain on one core, which would otherwise be left to run alone.
 system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
@@ -83,19 +84,16 @@ module_lane() {
     for setting in WARREN_AEAD=jce WARREN_AEAD=libcrypto WARREN_AEAD=ipsec-mb WARREN_OFFLOADS=none; do
         only_with_all step "tunnel with $setting" tunnel_tests "$setting"
     done
-    only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"
 }
 
+fresh_machine_lane() { only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"; }
+
 guest_lane() {
-    local excluded=long
-    [[ ! $all ]] || excluded=soak
-    lower_priority
-    step "${default_suite:?} guest" kernel_tests "$default_suite" --exclude-tag "$excluded"
+    step "${default_suite:?} guest" kernel_tests "$default_suite" "${excluded_tags[@]/#/--exclude-tag=}"
 }
 
 other_kernels_lane() {
     local suite
-    lower_priority
     for suite in "${debian_suites[@]}"; do
         [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite" --exclude-tag long
     done
@@ -120,7 +118,6 @@ portable_packages() {
     package_command deb rpm tar
 }
 
-# A long chain that can use only one core, so it keeps its priority.
 package_lane() {
     local suite packages=$root/systemtest/packages
     only_with_all step "building the packages" portable_packages || return
