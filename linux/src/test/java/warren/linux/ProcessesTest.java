@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import warren.linux.testing.LeakCheck;
 
 @Timeout(180)
@@ -17,11 +19,26 @@ import warren.linux.testing.LeakCheck;
 final class ProcessesTest {
     @Test
     void aChildLeavesTheSessionOfItsParent() throws Exception {
-        Process child = startChild("detach");
+        Process child = startChild(DetachingChild.class, "");
         assertEquals(
                 "detached",
                 new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
         assertEquals(0, child.waitFor());
+    }
+
+    @Test
+    void findsALockHolderWhileOtherLocksChange(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("held");
+        Process child = startChild(LockingChild.class, file.toString());
+        try {
+            assertEquals('\n', child.getInputStream().read());
+            for (int i = 0; i < 2000; i++) {
+                assertEquals(Optional.of(child.toHandle()), Processes.lockHolder(file));
+            }
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+        assertEquals(Optional.empty(), Processes.lockHolder(file));
     }
 
     @Test
@@ -30,7 +47,7 @@ final class ProcessesTest {
         assertEquals(user.equals(0), Processes.isRoot());
     }
 
-    private static Process startChild(String what) throws Exception {
+    private static Process startChild(Class<?> main, String argument) throws Exception {
         return new ProcessBuilder(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -38,8 +55,8 @@ final class ProcessesTest {
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                DetachingChild.class.getName(),
-                                what))
+                                main.getName(),
+                                argument))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

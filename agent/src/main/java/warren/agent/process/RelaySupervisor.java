@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
+import warren.linux.Processes;
 import warren.tunnel.DetachedProcess;
 import warren.tunnel.Standby;
 import warren.tunnel.relay.Relay;
@@ -107,7 +108,10 @@ public final class RelaySupervisor {
     }
 
     private ProcessHandle running() throws IOException {
-        return LockHolder.of(directory.resolve("indices"));
+        Path table = directory.resolve("indices");
+        return Processes.lockHolder(table)
+                .orElseThrow(
+                        () -> new IOException("cannot find the process that has locked " + table));
     }
 
     /// Why the relay is still outdated; null if it is not.

@@ -17,6 +17,8 @@ public final class FileCalls {
     public static final int O_EXCL = 0x80;
     public static final int O_NONBLOCK = 0x800;
     public static final int O_CLOEXEC = 0x80000;
+    public static final int F_GETLK = 5;
+    public static final short F_WRLCK = 1;
     // <linux/fcntl.h>
     private static final int AT_FDCWD = -100;
     // <linux/eventfd.h>
@@ -31,6 +33,7 @@ public final class FileCalls {
     private static final SystemCall write = SystemCall.of("write");
     private static final SystemCall writev = SystemCall.of("writev");
     private static final SystemCall ioctl = SystemCall.of("ioctl");
+    private static final SystemCall fcntl = SystemCall.of("fcntl");
     private static final SystemCall eventfd = SystemCall.of("eventfd");
     private static final SystemCall chmod = SystemCall.of("chmod");
 
@@ -91,6 +94,15 @@ public final class FileCalls {
     /// `ioctl(2)` with a number instead of the pointer.
     public static int ioctl(int fd, long request, long argument) {
         return ioctl.repeat(fd, request, argument);
+    }
+
+    /// `fcntl(2)` with a pointer argument.
+    public static int fcntl(int fd, int command, MemorySegment argument) {
+        try {
+            return fcntl.repeat(fd, command, Native.address(argument));
+        } finally {
+            Reference.reachabilityFence(argument);
+        }
     }
 
     /// `eventfd(2)`.

@@ -107,6 +107,18 @@ public final class Structs {
                             JAVA_SHORT.withName("revents"))
                     .withName("pollfd");
 
+    /// `<fcntl.h>`
+    public static final StructLayout flock =
+            structLayout(
+                            JAVA_SHORT.withName("l_type"),
+                            JAVA_SHORT.withName("l_whence"),
+                            paddingLayout(4),
+                            JAVA_LONG.withName("l_start"),
+                            JAVA_LONG.withName("l_len"),
+                            JAVA_INT.withName("l_pid"),
+                            paddingLayout(4))
+                    .withName("flock");
+
     /// `<net/if.h>`, with only those members of its union that Warren uses.
     public static final StructLayout ifreq =
             structLayout(
@@ -142,6 +154,7 @@ public final class Structs {
                     in_pktinfo,
                     in6_pktinfo,
                     pollfd,
+                    flock,
                     ifreq,
                     virtio_net_hdr);
 

@@ -5,6 +5,7 @@
  * cc -o structs structs.c && ./structs > structs.txt
  */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <linux/virtio_net.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -58,6 +59,12 @@ int main(void) {
     MEMBER(pollfd, fd);
     MEMBER(pollfd, events);
     MEMBER(pollfd, revents);
+    SIZE(flock);
+    MEMBER(flock, l_type);
+    MEMBER(flock, l_whence);
+    MEMBER(flock, l_start);
+    MEMBER(flock, l_len);
+    MEMBER(flock, l_pid);
     SIZE(ifreq);
     MEMBER(ifreq, ifr_name);
     MEMBER(ifreq, ifr_ifru);
