@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -24,6 +25,7 @@ import warren.lab.WarrenNode;
 final class ProcessReplacementTest {
     private static final int TUNNEL = 51820;
     private static final int RELAY = 51822;
+    private static final String NO_HOLDER = "cannot find the process that has locked";
 
     @AutoClose private final Lan internet = new Lan();
     @AutoClose private final Lan home = new Lan(1);
@@ -44,8 +46,7 @@ final class ProcessReplacementTest {
         Interruption.assertRecovers(a, b, "receiver's tunnel", 1, () -> upgrade(b, TUNNEL));
         Interruption.assertRecovers(a, b, "sender's tunnel", 1, () -> upgrade(a, TUNNEL));
         Interruption.assertRecovers(a, b, "relay", 1, () -> upgrade(c, RELAY, TUNNEL));
-        Interruption.assertRecovers(
-                a, b, "relay, rolled back", 1, () -> run(c, release("110ed4d3"), RELAY, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay, rolled back", 1, () -> rollBack(c));
         Interruption.assertRecovers(a, b, "relay of 110ed4d3", 1, () -> upgrade(c, RELAY, TUNNEL));
 
         String build = builds(a, "tunnel.build").getFirst();
@@ -79,6 +80,23 @@ final class ProcessReplacementTest {
 
     private static void upgrade(WarrenNode node, Integer... ports) {
         run(node, Dist.launcher(), ports);
+    }
+
+    /// 110ed4d3 looks its relay up in `/proc/locks`, which skips entries while other programs take
+    /// locks. It then reports the failure and waits five minutes, unless it is restarted.
+    private static void rollBack(WarrenNode node) {
+        String relay = process(node, RELAY);
+        run(node, release("110ed4d3"), TUNNEL);
+        Await.until(
+                "110ed4d3 has replaced the relay",
+                Await.PATIENCE,
+                () -> {
+                    if (node.ask(ControlClient::status).problems().toString().contains(NO_HOLDER)) {
+                        node.upgrade(release("110ed4d3"));
+                    }
+                    return !List.of("", relay).contains(process(node, RELAY));
+                },
+                node::log);
     }
 
     /// Restarts the agent from `launcher`, and waits until it has replaced the ports' processes.
