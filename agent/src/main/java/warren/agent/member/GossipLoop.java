@@ -77,6 +77,10 @@ public final class GossipLoop implements KeyPublisher {
     private boolean viewOutdated;
     private boolean namesOutdated;
     private boolean deferringNames;
+
+    /// A record newer than the one that announces the leave would make this node a member again.
+    private boolean leaving;
+
     private @Nullable Collection<NamedAddress> deferredNames;
 
     // Read by any thread.
@@ -317,6 +321,7 @@ public final class GossipLoop implements KeyPublisher {
     public void leave() throws IOException {
         loop.run(
                 () -> {
+                    leaving = true;
                     gossip.leave(host.nanoTime());
                     reschedule();
                 },
@@ -413,7 +418,7 @@ public final class GossipLoop implements KeyPublisher {
     public void publishKeys(WireguardKeys keys) throws IOException {
         loop.run(
                 () -> {
-                    if (ledger.renew(keys)) {
+                    if (!leaving && ledger.renew(keys)) {
                         gossip.publish(ledger.own(), host.nanoTime());
                         publishView();
                     }
@@ -438,6 +443,9 @@ public final class GossipLoop implements KeyPublisher {
     public NodeRecord recordAbove(long sequence) throws IOException {
         return loop.call(
                 () -> {
+                    if (leaving) {
+                        throw new IOException("this node has left the cluster");
+                    }
                     if (sequence - ledger.own().sequence() > BELIEVED_AHEAD) {
                         throw new IOException("a member claims record #" + sequence + " of ours");
                     }
@@ -523,7 +531,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void publishNow(UnaryOperator<NodeContent> change, long known) throws IOException {
-        if (ledger.renew(change, known)) {
+        if (!leaving && ledger.renew(change, known)) {
             gossip.publish(ledger.own(), host.nanoTime());
             publishView();
         }

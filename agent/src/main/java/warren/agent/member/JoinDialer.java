@@ -129,17 +129,18 @@ public final class JoinDialer {
     private Welcome dial(HostPort seed, InetAddress address, Records records)
             throws IOException, RefusedByMember {
         try {
-            return dial(seed, address, records.above(0));
+            return dial(seed, address, records, 0);
         } catch (Outrun first) {
             try {
-                return dial(seed, address, records.above(first.sequence));
+                return dial(seed, address, records, first.sequence);
             } catch (Outrun again) {
                 throw new IOException(again.getMessage(), again);
             }
         }
     }
 
-    private Welcome dial(HostPort seed, InetAddress address, NodeRecord record)
+    /// Reads the record after connecting, which can take seconds: the node may have left by then.
+    private Welcome dial(HostPort seed, InetAddress address, Records records, long above)
             throws IOException, RefusedByMember, Outrun {
         try (JoinConnection connection = host.dial(address, seed.port());
                 JoinInitiator initiator =
@@ -148,7 +149,7 @@ public final class JoinDialer {
                                 cluster,
                                 secret,
                                 identity,
-                                record,
+                                records.above(above),
                                 host.random(),
                                 objection)) {
             JoinStep.Joined joined = converse(connection, initiator);

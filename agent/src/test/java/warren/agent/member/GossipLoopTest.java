@@ -100,6 +100,16 @@ class GossipLoopTest {
         assertEquals(Set.of(), gossip.clones());
     }
 
+    /// A member that has heard the leave tells a rejoin in progress to use a newer record.
+    @Test
+    void noRecordIsSignedAfterLeaving() throws IOException {
+        long last = gossip.recordAbove(0).sequence();
+        gossip.leave();
+        gossip.publish(content -> content.withEpochs(List.of(7)));
+        assertThrows(IOException.class, () -> gossip.recordAbove(last + 1));
+        assertEquals(last, new NodeFiles(StateDirectory.open(directory)).load().own().sequence());
+    }
+
     @Test
     void severalNewerRecordsInARowAreReportedAsAClone() throws IOException {
         for (long sequence : new long[] {10, 20, 30}) {

@@ -89,6 +89,22 @@ class JoinTest {
         assertEquals("newcomer", gossip.view().members().getFirst().record().name());
     }
 
+    /// A node may leave while its rejoin is still connecting.
+    @Test
+    void theRecordIsReadOnlyAfterConnecting() throws IOException {
+        HostPort closed = new HostPort("127.0.0.1", freePort());
+        List<Long> reads = new ArrayList<>();
+        JoinDialer.Welcome _ =
+                dialer(newcomer)
+                        .join(
+                                List.of(closed, seed),
+                                above -> {
+                                    reads.add(above);
+                                    return newcomer.own();
+                                });
+        assertEquals(List.of(0L), reads);
+    }
+
     @Test
     void aNewcomerIsSavedBeforeTheAnswer() throws IOException {
         JoinDialer.Welcome _ = dialer(newcomer).join(List.of(seed), _ -> newcomer.own());
