@@ -24,7 +24,7 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.KernelTunnel;
 import warren.agent.tunnel.Launcher;
-import warren.agent.tunnel.MovingTunnel;
+import warren.agent.tunnel.MigratingTunnel;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.UserspaceTunnel;
 import warren.control.ControlClient;
@@ -64,15 +64,16 @@ public final class Agent {
         forgetNamesSoon();
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            CountDownLatch told = whenTold(ended);
+            CountDownLatch shutdown = onShutdown(ended);
             run(
                     config,
                     tunnel(config),
                     () -> {
-                        tellSystemd();
+                        notifySystemd();
                         HeapTrimmer heap =
                                 new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
-                        while (!told.await(HeapTrimmer.INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+                        while (!shutdown.await(
+                                HeapTrimmer.INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
                             heap.trim();
                         }
                     });
@@ -129,7 +130,7 @@ public final class Agent {
 
     /// Tells systemd, where it started us, that services which need the agent can start: Docker
     /// asks it for its containers' network.
-    private static void tellSystemd() throws InterruptedException {
+    private static void notifySystemd() throws InterruptedException {
         if (System.getenv("NOTIFY_SOCKET") == null) {
             return;
         }
@@ -169,11 +170,11 @@ public final class Agent {
                         config.runDirectory().resolve("tunnel.log"));
         KernelTunnel kernel = KernelTunnel.open(config.interfaceName());
         if (config.tunnel() == TunnelKind.USERSPACE) {
-            return new MovingTunnel(userspace, kernel);
+            return new MigratingTunnel(userspace, kernel);
         }
         try {
-            kernel.tryOut();
-            return new MovingTunnel(kernel, userspace);
+            kernel.checkSupport();
+            return new MigratingTunnel(kernel, userspace);
         } catch (IOException e) {
             if (config.tunnel() == TunnelKind.KERNEL) {
                 throw new IOException(
@@ -195,17 +196,17 @@ public final class Agent {
 
     /// Returns a latch that opens when the process is told to end. The process then waits for
     /// `ended`.
-    private static CountDownLatch whenTold(CountDownLatch ended) {
-        CountDownLatch told = new CountDownLatch(1);
+    private static CountDownLatch onShutdown(CountDownLatch ended) {
+        CountDownLatch shutdown = new CountDownLatch(1);
         Thread hook =
                 new Thread(
                         () -> {
-                            told.countDown();
+                            shutdown.countDown();
                             waitFor(ended);
                         },
                         "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
-        return told;
+        return shutdown;
     }
 
     private static void waitFor(CountDownLatch ended) {

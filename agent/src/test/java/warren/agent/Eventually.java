@@ -7,11 +7,11 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Waits for a condition that other processes bring about.
 public final class Eventually {
-    private static final long PATIENCE_NANOS =
+    private static final long TIMEOUT_NANOS =
             TimeUnit.SECONDS.toNanos(Long.getLong("warren.patience", 90));
 
     /// 200 ms by default. With a longer patience, for slow machines, the pause grows too.
-    private static final long PAUSE_NANOS = PATIENCE_NANOS / 450;
+    private static final long PAUSE_NANOS = TIMEOUT_NANOS / 450;
 
     public interface Condition {
         boolean holds() throws IOException;
@@ -19,10 +19,10 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /// Returns when the condition holds; fails with `what` after [#PATIENCE_NANOS]. An
+    /// Returns when the condition holds; fails with `what` after [#TIMEOUT_NANOS]. An
     /// [IOException] of the condition counts as "not yet".
     public static void holds(String what, Condition condition) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         IOException last = null;
         while (System.nanoTime() - deadline < 0) {
             try {

@@ -7,8 +7,8 @@ import warren.control.AddressReport;
 
 /// `warren addresses`: which node owns which part of the overlay network.
 final class AddressesCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "addresses",
                     "show address blocks, their owners and any conflicts",
                     List.of(),
@@ -17,9 +17,9 @@ final class AddressesCommand {
 
     private AddressesCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         AddressReport report = console.client().addresses();
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else {
             AddressesText.print(report, console.out());

@@ -17,16 +17,16 @@ final class AgentCommand {
             Option.valued("--port", "PORT", "WireGuard UDP port (default: 51820)");
     private static final Option VERBOSE = Option.flag("--verbose", "enable debug logging");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "agent",
                     "run the node's agent in the foreground",
                     List.of(),
                     List.of(INTERFACE, PORT, VERBOSE),
                     AgentCommand::run);
 
-    static final Verb TEARDOWN =
-            new Verb(
+    static final Subcommand TEARDOWN =
+            new Subcommand(
                     "teardown",
                     "remove a stopped agent's interfaces and rules, and keep its state",
                     List.of(),
@@ -38,19 +38,20 @@ final class AgentCommand {
 
     private AgentCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
         Agent.prepare();
         AgentConfig config = AgentConfig.load(AgentConfig.FILE);
-        String link = words.value(INTERFACE);
+        String link = arguments.value(INTERFACE);
         if (link != null) {
             config = config.withInterface(link);
         }
-        config = config.withTunnelPort(words.number(PORT, config.tunnelPort(), 1, MAX_PORT));
+        config = config.withTunnelPort(arguments.number(PORT, config.tunnelPort(), 1, MAX_PORT));
         try {
-            Agent.run(config, words.has(VERBOSE));
+            Agent.run(config, arguments.has(VERBOSE));
             return Exit.DONE;
         } catch (InterruptedException _) {
-            console.complain("interrupted");
+            console.printError("interrupted");
             return Exit.FAILED;
         }
     }

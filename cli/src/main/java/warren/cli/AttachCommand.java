@@ -21,8 +21,8 @@ final class AttachCommand {
     private static final Option IFNAME =
             Option.valued("--ifname", "NAME", "interface name in the container (default: eth0)");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "attach",
                     "attach a network namespace to the overlay network",
                     List.of("NAME"),
@@ -31,19 +31,19 @@ final class AttachCommand {
 
     private AttachCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         AttachRequest request =
                 new AttachRequest(
-                        words.operand(0),
-                        Objects.requireNonNull(words.value(NETNS)),
-                        words.value(IP),
-                        words.value(IFNAME));
+                        arguments.operand(0),
+                        Objects.requireNonNull(arguments.value(NETNS)),
+                        arguments.value(IP),
+                        arguments.value(IFNAME));
         Attachment attachment = console.client().attach(request);
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(attachment.jsonText());
             return Exit.DONE;
         }
-        Facts facts = new Facts();
+        KeyValueTable facts = new KeyValueTable();
         facts.add("container", attachment.name());
         facts.add("address", attachment.address());
         facts.add("gateway", attachment.gateway());

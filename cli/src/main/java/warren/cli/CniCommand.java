@@ -7,8 +7,8 @@ import warren.control.CniSetup;
 
 /// `warren cni enable` and `warren cni disable`.
 final class CniCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "cni",
                     "install or remove the network plugin for containerd and Podman",
                     List.of("enable|disable"),
@@ -17,16 +17,17 @@ final class CniCommand {
 
     private CniCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        boolean enable = DockerCommand.isEnable(words.operand(0));
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        boolean enable = DockerCommand.isEnable(arguments.operand(0));
         if (enable) {
             PodmanBackend.letPodmanSelect();
         }
         CniSetup setup = console.client().cni(enable);
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(setup.jsonText());
         } else if (enable) {
-            Facts facts = new Facts();
+            KeyValueTable facts = new KeyValueTable();
             facts.add("network", setup.name());
             facts.add("configuration", setup.file());
             if (!setup.missing().isEmpty()) {

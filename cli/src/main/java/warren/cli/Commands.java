@@ -17,37 +17,37 @@ final class Commands {
     /// Warren.
     private static final String DEBUG = "WARREN_DEBUG";
 
-    static final List<Verb> VERBS =
+    static final List<Subcommand> COMMANDS =
             List.of(
-                    InitCommand.VERB,
-                    JoinCommand.VERB,
-                    InviteCommand.VERB,
-                    TokenCommand.VERB,
-                    StatusCommand.VERB,
-                    PeersCommand.VERB,
-                    ContainersCommand.VERB,
-                    AddressesCommand.VERB,
-                    WhyCommand.VERB,
-                    PingCommand.VERB,
-                    DoctorCommand.VERB,
-                    WebCommand.VERB,
-                    KeyCommand.VERB,
-                    SecretCommand.VERB,
-                    EndpointCommand.VERB,
-                    TrustCommand.VERB,
-                    EvictCommand.VERB,
-                    ForgetCommand.VERB,
-                    LeaveCommand.VERB,
-                    AttachCommand.VERB,
-                    DetachCommand.VERB,
-                    DockerCommand.VERB,
-                    NetworkCommand.VERB,
-                    CniCommand.VERB,
-                    AgentCommand.VERB,
+                    InitCommand.COMMAND,
+                    JoinCommand.COMMAND,
+                    InviteCommand.COMMAND,
+                    TokenCommand.COMMAND,
+                    StatusCommand.COMMAND,
+                    PeersCommand.COMMAND,
+                    ContainersCommand.COMMAND,
+                    AddressesCommand.COMMAND,
+                    WhyCommand.COMMAND,
+                    PingCommand.COMMAND,
+                    DoctorCommand.COMMAND,
+                    WebCommand.COMMAND,
+                    KeyCommand.COMMAND,
+                    SecretCommand.COMMAND,
+                    EndpointCommand.COMMAND,
+                    TrustCommand.COMMAND,
+                    EvictCommand.COMMAND,
+                    ForgetCommand.COMMAND,
+                    LeaveCommand.COMMAND,
+                    AttachCommand.COMMAND,
+                    DetachCommand.COMMAND,
+                    DockerCommand.COMMAND,
+                    NetworkCommand.COMMAND,
+                    CniCommand.COMMAND,
+                    AgentCommand.COMMAND,
                     AgentCommand.TEARDOWN,
-                    WireguardCommand.VERB,
-                    RelayCommand.VERB,
-                    DemoCommand.VERB);
+                    WireguardCommand.COMMAND,
+                    RelayCommand.COMMAND,
+                    DemoCommand.COMMAND);
 
     private Commands() {}
 
@@ -61,24 +61,24 @@ final class Commands {
             case "help", "--help", "-h" -> help(console, rest);
             case "version", "--version", "-V" -> version(console);
             default -> {
-                Verb verb = find(first);
-                yield verb == null ? unknown(console) : run(console, verb, rest);
+                Subcommand subcommand = find(first);
+                yield subcommand == null ? unknown(console) : run(console, subcommand, rest);
             }
         };
     }
 
-    private static int run(Console console, Verb verb, List<String> arguments) {
+    private static int run(Console console, Subcommand subcommand, List<String> arguments) {
         if (asksForHelp(arguments)) {
-            verb.printHelp(console.out());
+            subcommand.printHelp(console.out());
             return Exit.DONE;
         }
-        if (verb.equals(WireguardCommand.VERB)) {
+        if (subcommand.equals(WireguardCommand.COMMAND)) {
             return WireguardCommand.run(console, arguments);
         }
         try {
-            return verb.action().run(Words.parse(verb, arguments), console);
+            return subcommand.action().run(Arguments.parse(subcommand, arguments), console);
         } catch (UsageException e) {
-            console.complain(e.getMessage() + "; usage: " + verb.synopsis());
+            console.printError(e.getMessage() + "; usage: " + subcommand.synopsis());
             return Exit.USAGE;
         } catch (RefusedException e) {
             return failure(console, StartupFailure.explain(e, console.config()));
@@ -99,18 +99,18 @@ final class Commands {
         }
         String message = problem.getMessage();
         if (problem instanceof IOException && message != null) {
-            console.complain(message);
+            console.printError(message);
         } else {
-            console.complain(
+            console.printError(
                     "this is a bug: " + problem + " (" + DEBUG + "=1 prints a stack trace)");
         }
         return Exit.FAILED;
     }
 
     private static int help(Console console, List<String> about) {
-        Verb verb = about.isEmpty() ? null : find(about.getFirst());
-        if (verb != null) {
-            verb.printHelp(console.out());
+        Subcommand subcommand = about.isEmpty() ? null : find(about.getFirst());
+        if (subcommand != null) {
+            subcommand.printHelp(console.out());
             return Exit.DONE;
         }
         if (!about.isEmpty()) {
@@ -125,8 +125,8 @@ final class Commands {
         out.println();
         out.println("usage: warren COMMAND [--help]");
         out.println();
-        Facts facts = new Facts();
-        VERBS.forEach(verb -> facts.add("  " + verb.name(), verb.summary()));
+        KeyValueTable facts = new KeyValueTable();
+        COMMANDS.forEach(subcommand -> facts.add("  " + subcommand.name(), subcommand.summary()));
         facts.add("  help [COMMAND]", "show this list, or a command's options");
         facts.add("  version", "print the version");
         facts.print(out);
@@ -140,11 +140,14 @@ final class Commands {
     }
 
     private static int unknown(Console console) {
-        console.complain("no such command; run `warren help` for a list");
+        console.printError("no such command; run `warren help` for a list");
         return Exit.USAGE;
     }
 
-    private static @Nullable Verb find(String name) {
-        return VERBS.stream().filter(verb -> verb.name().equals(name)).findFirst().orElse(null);
+    private static @Nullable Subcommand find(String name) {
+        return COMMANDS.stream()
+                .filter(subcommand -> subcommand.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -17,26 +17,26 @@ record Completion(
         boolean takesFile) {
     private static final Option HELP = Option.flag("--help", "show the options");
 
-    /// The completions of `verbs` and of the built-in commands.
-    static List<Completion> of(List<Verb> verbs) {
-        List<Completion> all = new ArrayList<>(verbs.stream().map(Completion::of).toList());
-        List<String> names = verbs.stream().map(Verb::name).toList();
+    /// The completions of `subcommands` and of the built-in commands.
+    static List<Completion> of(List<Subcommand> subcommands) {
+        List<Completion> all = new ArrayList<>(subcommands.stream().map(Completion::of).toList());
+        List<String> names = subcommands.stream().map(Subcommand::name).toList();
         all.add(new Completion("help", "list commands or options", List.of(), names, false));
         all.add(new Completion("version", "print the version", List.of(), List.of(), false));
         return all;
     }
 
-    private static Completion of(Verb verb) {
+    private static Completion of(Subcommand subcommand) {
         List<String> alternatives =
-                verb.operands().stream()
+                subcommand.operands().stream()
                         .limit(1)
                         .flatMap(operand -> Arrays.stream(operand.split("[\\[|\\]]", -1)))
                         .toList();
-        List<Option> options = new ArrayList<>(verb.options());
+        List<Option> options = new ArrayList<>(subcommand.options());
         options.add(HELP);
         return new Completion(
-                verb.name(),
-                verb.summary(),
+                subcommand.name(),
+                subcommand.summary(),
                 options,
                 alternatives.stream().filter(word -> word.matches("[a-z][a-z-]*")).toList(),
                 alternatives.stream().anyMatch(Completion::isPath));

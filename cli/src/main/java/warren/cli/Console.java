@@ -53,7 +53,7 @@ record Console(
             if (out == System.out && isPiped()) {
                 return Exit.UNREAD; // the reader has enough, as with `| head`
             }
-            complain("the output could not be written");
+            printError("the output could not be written");
             return Exit.FAILED;
         }
         return code;
@@ -77,7 +77,7 @@ record Console(
 
     /// Prints the one line that goes with [Exit#FAILED]. It may repeat an argument, so it is
     /// shortened and its control characters are replaced.
-    void complain(String why) {
+    void printError(String why) {
         String line = UserText.shorten(why.lines().findFirst().orElse("failed"));
         err.println("warren: " + line.replaceAll("\\p{Cc}", "?"));
     }

@@ -8,8 +8,8 @@ import warren.control.Message;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "containers",
                     "list the containers of all nodes",
                     List.of(),
@@ -18,9 +18,9 @@ final class ContainersCommand {
 
     private ContainersCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         List<ClusterContainer> containers = console.client().containers();
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(containers));
         } else if (containers.isEmpty()) {
             console.out().println("No containers are attached in this cluster.");

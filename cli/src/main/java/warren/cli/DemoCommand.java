@@ -16,8 +16,8 @@ final class DemoCommand {
     private static final Option KEEP =
             Option.flag("--keep", "keep the cluster running until Enter or Ctrl-C");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "demo",
                     "run a temporary demo cluster on this machine",
                     List.of(),
@@ -26,24 +26,25 @@ final class DemoCommand {
 
     private DemoCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        int nodes = words.number(NODES, 2, DemoOptions.MIN_NODES, DemoOptions.MAX_NODES);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        int nodes = arguments.number(NODES, 2, DemoOptions.MIN_NODES, DemoOptions.MAX_NODES);
         if (!"root".equals(System.getProperty("user.name"))) {
-            console.complain(
+            console.printError(
                     "the demo needs root to create network namespaces: sudo ./warren demo");
             return Exit.FAILED;
         }
         DemoOptions options =
                 new DemoOptions(
                         nodes,
-                        words.has(DOCKER),
-                        words.has(KEEP),
-                        words.has(Option.JSON),
+                        arguments.has(DOCKER),
+                        arguments.has(KEEP),
+                        arguments.has(Option.JSON),
                         launcher());
         DemoRun demo = new DemoRun(options, console.in(), console.out(), console.err());
         return switch (demo.run()) {
             case HELD -> Exit.DONE;
-            case DOUBTFUL -> Exit.FAILED;
+            case CHECKS_FAILED -> Exit.FAILED;
             case INTERRUPTED -> Exit.INTERRUPTED;
         };
     }

@@ -7,8 +7,8 @@ import warren.control.DetachRequest;
 
 /// `warren detach`: removes a container's interface and frees its address. Harmless if repeated.
 final class DetachCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "detach",
                     "detach a network namespace and release its address",
                     List.of("NAME"),
@@ -17,10 +17,10 @@ final class DetachCommand {
 
     private DetachCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
-        String name = words.operand(0);
+    private static int run(Arguments arguments, Console console) throws IOException {
+        String name = arguments.operand(0);
         if (!console.client().detach(new DetachRequest(name)).attached()) {
-            console.complain(
+            console.printError(
                     "nothing to detach: " + name + " was not attached with `warren attach`");
         }
         return Exit.DONE;

@@ -8,8 +8,8 @@ import warren.control.DockerNetwork;
 
 /// `warren docker enable` and `warren docker disable`.
 final class DockerCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "docker",
                     "create or remove the Docker network `warren` on this node",
                     List.of("enable|disable"),
@@ -26,8 +26,9 @@ final class DockerCommand {
         };
     }
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        boolean enable = isEnable(words.operand(0));
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        boolean enable = isEnable(arguments.operand(0));
         DockerNetwork network = console.client().docker(enable);
         if (!System.getenv().getOrDefault("DOCKER_HOST", "").isEmpty()) {
             console.err()
@@ -35,10 +36,10 @@ final class DockerCommand {
                             "note: the agent does not see this shell's DOCKER_HOST; to use that daemon, set docker-socket in "
                                     + AgentConfig.FILE);
         }
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(network.jsonText());
         } else if (enable) {
-            Facts facts = new Facts();
+            KeyValueTable facts = new KeyValueTable();
             facts.add("network", network.name());
             facts.add("subnet", network.subnet());
             facts.add("try", "docker run --network " + network.name() + " IMAGE");

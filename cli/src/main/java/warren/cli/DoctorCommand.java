@@ -7,8 +7,8 @@ import warren.control.Explanation;
 
 /// `warren doctor`: checks this machine against `docs/install.md`.
 final class DoctorCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "doctor",
                     "check that this host and its network meet the requirements",
                     List.of(),
@@ -17,11 +17,11 @@ final class DoctorCommand {
 
     private DoctorCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         Explanation found = console.client().doctor();
-        ExplanationText.print(found, words.has(Option.JSON), console.out());
+        ExplanationText.print(found, arguments.has(Option.JSON), console.out());
         if (!found.good()) {
-            console.complain("some checks failed");
+            console.printError("some checks failed");
         }
         return found.good() ? Exit.DONE : Exit.FAILED;
     }

@@ -12,8 +12,8 @@ final class EndpointCommand {
             Option.valued("--set", "HOST[:PORT]", "advertise this address instead; repeatable");
     private static final Option AUTO = Option.flag("--auto", "advertise the detected addresses");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "endpoint",
                     "show or change the addresses that this node advertises",
                     List.of(),
@@ -22,16 +22,17 @@ final class EndpointCommand {
 
     private EndpointCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        List<String> wanted = words.values(SET);
-        if (words.has(AUTO) && !wanted.isEmpty()) {
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        List<String> wanted = arguments.values(SET);
+        if (arguments.has(AUTO) && !wanted.isEmpty()) {
             throw new UsageException("use either --set or --auto");
         }
         Endpoints endpoints =
-                words.has(AUTO) || !wanted.isEmpty()
+                arguments.has(AUTO) || !wanted.isEmpty()
                         ? console.client().endpoints(new EndpointRequest(wanted))
                         : console.client().endpoints();
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(endpoints.jsonText());
         } else if (endpoints.advertised().isEmpty()) {
             console.out().println("No endpoint. Set one with `warren endpoint --set HOST`.");

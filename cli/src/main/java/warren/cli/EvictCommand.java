@@ -15,8 +15,8 @@ final class EvictCommand {
     private static final int MAX_ANSWER = 4096;
     private static final Option YES = Option.flag("--yes", "skip the confirmation prompt");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "evict",
                     "remove a node permanently and rotate the cluster secret",
                     List.of("NODE"),
@@ -25,16 +25,17 @@ final class EvictCommand {
 
     private EvictCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        int seconds = SecretProgress.seconds(words);
-        boolean json = words.has(Option.JSON);
-        String wanted = words.operand(0);
-        if (!words.has(YES) && !console.isTerminal()) {
-            console.complain("cannot confirm without a terminal; add --yes to evict " + wanted);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        int seconds = SecretProgress.seconds(arguments);
+        boolean json = arguments.has(Option.JSON);
+        String wanted = arguments.operand(0);
+        if (!arguments.has(YES) && !console.isTerminal()) {
+            console.printError("cannot confirm without a terminal; add --yes to evict " + wanted);
             return Exit.FAILED;
         }
-        if (!words.has(YES) && !confirmed(wanted, console)) {
-            console.complain("eviction cancelled");
+        if (!arguments.has(YES) && !confirmed(wanted, console)) {
+            console.printError("eviction cancelled");
             return Exit.FAILED;
         }
         NodeRef evicted = console.client().evict(new NodeRequest(wanted));

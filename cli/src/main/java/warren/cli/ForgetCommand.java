@@ -8,8 +8,8 @@ import warren.control.NodeRequest;
 
 /// `warren forget`: removes a dead node from the lists of all nodes.
 final class ForgetCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "forget",
                     "remove a dead node and release its addresses; it can rejoin",
                     List.of("NODE"),
@@ -18,9 +18,9 @@ final class ForgetCommand {
 
     private ForgetCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
-        NodeRef forgotten = console.client().forget(new NodeRequest(words.operand(0)));
-        if (words.has(Option.JSON)) {
+    private static int run(Arguments arguments, Console console) throws IOException {
+        NodeRef forgotten = console.client().forget(new NodeRequest(arguments.operand(0)));
+        if (arguments.has(Option.JSON)) {
             console.out().println(forgotten.jsonText());
         } else {
             console.out().println("forgot " + forgotten.name() + " (" + forgotten.id() + ")");

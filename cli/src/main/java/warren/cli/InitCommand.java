@@ -14,8 +14,8 @@ final class InitCommand {
                     "CIDR",
                     "overlay network range (default: 10.100.0.0/16, or another free range)");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "init",
                     "create a cluster with this node as its first member",
                     List.of(),
@@ -29,15 +29,15 @@ final class InitCommand {
 
     private InitCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         InitRequest request =
                 new InitRequest(
-                        words.value(Option.NAME),
-                        words.value(NETWORK),
-                        words.values(Option.ENDPOINT),
-                        words.has(Option.ALLOW_OVERLAP));
+                        arguments.value(Option.NAME),
+                        arguments.value(NETWORK),
+                        arguments.values(Option.ENDPOINT),
+                        arguments.has(Option.ALLOW_OVERLAP));
         Membership membership = console.client().init(request);
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(membership.jsonText());
             return Exit.DONE;
         }

@@ -18,8 +18,8 @@ final class InviteCommand {
     private static final Option USES =
             Option.valued("--uses", "N", "number of nodes it admits (default: 1)");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "invite",
                     "print an invitation for a new node, or list or revoke invitations",
                     List.of("[list|revoke]", "[ID]"),
@@ -28,26 +28,28 @@ final class InviteCommand {
 
     private InviteCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        String action = words.optionalOperand(0);
-        if (action != null && (words.has(TTL) || words.has(USES))) {
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        String action = arguments.optionalOperand(0);
+        if (action != null && (arguments.has(TTL) || arguments.has(USES))) {
             throw new UsageException("--ttl and --uses apply only to a new invitation");
         }
         switch (action) {
-            case null -> create(words, console);
-            case "list" -> list(words, console);
-            case "revoke" -> revoke(words, console);
+            case null -> create(arguments, console);
+            case "list" -> list(arguments, console);
+            case "revoke" -> revoke(arguments, console);
             default -> throw new UsageException("expected list or revoke");
         }
         return Exit.DONE;
     }
 
     /// Standard output gets only the invitation, so that it can be piped.
-    private static void create(Words words, Console console) throws IOException, UsageException {
-        Duration ttl = words.duration(TTL, InviteRequest.DEFAULT_TTL, InviteRequest.MAX_TTL);
-        int uses = words.number(USES, 1, 1, InviteRequest.MAX_USES);
+    private static void create(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        Duration ttl = arguments.duration(TTL, InviteRequest.DEFAULT_TTL, InviteRequest.MAX_TTL);
+        int uses = arguments.number(USES, 1, 1, InviteRequest.MAX_USES);
         NewInvitation created = console.client().invite(new InviteRequest(ttl.toSeconds(), uses));
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(created.jsonText());
             return;
         }
@@ -58,12 +60,13 @@ final class InviteCommand {
         console.out().println(created.invitation());
     }
 
-    private static void list(Words words, Console console) throws IOException, UsageException {
-        if (words.optionalOperand(1) != null) {
+    private static void list(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        if (arguments.optionalOperand(1) != null) {
             throw new UsageException("list takes no ID");
         }
         List<InvitationStatus> invitations = console.client().invitations();
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(invitations));
             return;
         }
@@ -78,13 +81,14 @@ final class InviteCommand {
         table.print(console.out());
     }
 
-    private static void revoke(Words words, Console console) throws IOException, UsageException {
-        String id = words.optionalOperand(1);
+    private static void revoke(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        String id = arguments.optionalOperand(1);
         if (id == null) {
             throw new UsageException("missing ID");
         }
         InvitationStatus revoked = console.client().revokeInvitation(new RevokeRequest(id));
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(revoked.jsonText());
         } else if (!revoked.usedBy().isEmpty()) {
             console.warn(

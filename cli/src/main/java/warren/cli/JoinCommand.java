@@ -26,8 +26,8 @@ final class JoinCommand {
     /// Members accept one attempt per address in this time.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "join",
                     "join a cluster with an invitation or token, read from stdin (-) or a file",
                     List.of("-|FILE"),
@@ -42,11 +42,12 @@ final class JoinCommand {
 
     private JoinCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        Duration wait = words.duration(WAIT, Duration.ZERO, InviteRequest.MAX_TTL);
-        String source = words.operand(0);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        Duration wait = arguments.duration(WAIT, Duration.ZERO, InviteRequest.MAX_TTL);
+        String source = arguments.operand(0);
         if (TokenSource.looksLikeToken(source)) {
-            console.complain(
+            console.printError(
                     "do not pass the token as an argument, where other users can read it;"
                             + " pipe it into: warren join -");
             return Exit.USAGE;
@@ -55,16 +56,16 @@ final class JoinCommand {
         JoinRequest request =
                 new JoinRequest(
                         token,
-                        words.value(Option.NAME),
-                        words.values(Option.ENDPOINT),
-                        words.has(Option.ALLOW_OVERLAP),
-                        words.value(VIA));
+                        arguments.value(Option.NAME),
+                        arguments.values(Option.ENDPOINT),
+                        arguments.has(Option.ALLOW_OVERLAP),
+                        arguments.value(VIA));
         Membership membership;
         try (Interruption _ =
-                new Interruption(() -> console.complain(interrupted(console, wait)))) {
+                new Interruption(() -> console.printError(interrupted(console, wait)))) {
             membership = join(request, wait, console);
         }
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(membership.jsonText());
         } else {
             if (membership.alreadyMember()) {

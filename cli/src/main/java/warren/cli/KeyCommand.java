@@ -21,8 +21,8 @@ final class KeyCommand {
                             + TIMEOUT_SECONDS
                             + ")");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "key",
                     "rotate this node's WireGuard key, or show its age",
                     List.of("rotate|status"),
@@ -31,16 +31,17 @@ final class KeyCommand {
 
     private KeyCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        int seconds = words.number(TIMEOUT, TIMEOUT_SECONDS, 0, TIMEOUT_MAX);
-        switch (words.operand(0)) {
-            case "status" -> print(console.client().key(), words, console);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        int seconds = arguments.number(TIMEOUT, TIMEOUT_SECONDS, 0, TIMEOUT_MAX);
+        switch (arguments.operand(0)) {
+            case "status" -> print(console.client().key(), arguments, console);
             case "rotate" -> {
                 KeyStatus before = console.client().rotateKey();
                 KeyStatus after = await(before, seconds, console);
-                print(after, words, console);
+                print(after, arguments, console);
                 if (seconds > 0 && after.publicKey().equals(before.publicKey())) {
-                    console.complain(
+                    console.printError(
                             "the key has not changed yet; the rotation continues, check it with: warren key status");
                     return Exit.FAILED;
                 }
@@ -71,12 +72,12 @@ final class KeyCommand {
         return status;
     }
 
-    private static void print(KeyStatus key, Words words, Console console) {
-        if (words.has(Option.JSON)) {
+    private static void print(KeyStatus key, Arguments arguments, Console console) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(key.jsonText());
             return;
         }
-        Facts facts = new Facts();
+        KeyValueTable facts = new KeyValueTable();
         facts.add("public key", key.publicKey());
         facts.add("key age", age(key));
         facts.print(console.out());

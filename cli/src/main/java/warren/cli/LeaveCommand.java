@@ -15,8 +15,8 @@ final class LeaveCommand {
     private static final Option FORCE =
             Option.flag("--force", "leave even with attached containers or damaged state");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "leave",
                     "leave the cluster and remove this node's tunnel, rules and keys",
                     List.of(),
@@ -25,15 +25,15 @@ final class LeaveCommand {
 
     private LeaveCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         ControlClient agent = console.client();
-        boolean force = words.has(FORCE);
+        boolean force = arguments.has(FORCE);
         String cutOff =
                 (force ? agent.status().containers().stream() : Stream.<ContainerStatus>empty())
                         .map(ContainerStatus::name)
                         .collect(Collectors.joining(", "));
         Membership left = agent.leave(new LeaveRequest(force));
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(left.jsonText());
         } else if (!cutOff.isEmpty()) {
             console.out().println("detached containers: " + cutOff);

@@ -9,7 +9,7 @@ import java.util.List;
 final class ManPage {
     private ManPage() {}
 
-    static String render(List<Verb> verbs) {
+    static String render(List<Subcommand> subcommands) {
         return """
             .TH WARREN 1 "" "Warren %s" "User Commands"
             .nh
@@ -51,12 +51,13 @@ final class ManPage {
             .IR /usr/share/doc/warren .
             """
                 .formatted(
-                        Version.number(), verbs.stream().map(ManPage::command).collect(joining()));
+                        Version.number(),
+                        subcommands.stream().map(ManPage::command).collect(joining()));
     }
 
-    private static String command(Verb verb) {
-        return item(verb.synopsis(), verb.summary())
-                + verb.options().stream()
+    private static String command(Subcommand subcommand) {
+        return item(subcommand.synopsis(), subcommand.summary())
+                + subcommand.options().stream()
                         .map(option -> item(option.synopsis(), option.help()))
                         .collect(joining("", ".RS\n", ".RE\n"));
     }

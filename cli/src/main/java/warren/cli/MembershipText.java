@@ -9,7 +9,7 @@ final class MembershipText {
     private MembershipText() {}
 
     static void print(Membership membership, PrintStream out) {
-        Facts facts = new Facts();
+        KeyValueTable facts = new KeyValueTable();
         facts.add("node", membership.name() + " (" + membership.id() + ")");
         facts.add("cluster", membership.cluster());
         facts.add("network", membership.network());

@@ -15,8 +15,8 @@ final class NetworkCommand {
     private static final Option INTERNAL =
             Option.flag("--internal", "give containers no external access through this network");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "network",
                     "manage isolated Docker networks on all nodes",
                     List.of("create|list|remove", "[NAME]"),
@@ -25,22 +25,23 @@ final class NetworkCommand {
 
     private NetworkCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        String action = words.operand(0);
-        if (!action.equals("create") && (words.has(SUBNET) || words.has(INTERNAL))) {
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        String action = arguments.operand(0);
+        if (!action.equals("create") && (arguments.has(SUBNET) || arguments.has(INTERNAL))) {
             throw new UsageException("only create takes --subnet and --internal");
         }
-        if (action.equals("list") && words.optionalOperand(1) != null) {
+        if (action.equals("list") && arguments.optionalOperand(1) != null) {
             throw new UsageException("list takes no NAME");
         }
         NetworkReport report =
                 switch (action) {
-                    case "create" -> console.client().createNetwork(request(words));
+                    case "create" -> console.client().createNetwork(request(arguments));
                     case "list" -> console.client().networks();
-                    case "remove" -> console.client().removeNetwork(request(words));
+                    case "remove" -> console.client().removeNetwork(request(arguments));
                     default -> throw new UsageException("expected create, list or remove");
                 };
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else if (!action.equals("remove")) {
             print(report, console);
@@ -48,12 +49,12 @@ final class NetworkCommand {
         return Exit.DONE;
     }
 
-    private static NetworkRequest request(Words words) throws UsageException {
-        String name = words.optionalOperand(1);
+    private static NetworkRequest request(Arguments arguments) throws UsageException {
+        String name = arguments.optionalOperand(1);
         if (name == null) {
             throw new UsageException("missing NAME");
         }
-        return new NetworkRequest(name, words.value(SUBNET), words.has(INTERNAL));
+        return new NetworkRequest(name, arguments.value(SUBNET), arguments.has(INTERNAL));
     }
 
     private static void print(NetworkReport report, Console console) {

@@ -13,8 +13,8 @@ final class PackageFiles {
     /// @param arguments the package's `usr/share` directory
     static void main(String... arguments) throws IOException {
         Path share = Path.of(arguments[0]);
-        List<Completion> commands = Completion.of(Commands.VERBS);
-        write(share.resolve("man/man1/warren.1"), ManPage.render(Commands.VERBS));
+        List<Completion> commands = Completion.of(Commands.COMMANDS);
+        write(share.resolve("man/man1/warren.1"), ManPage.render(Commands.COMMANDS));
         write(share.resolve("bash-completion/completions/warren"), BashCompletion.render(commands));
         write(share.resolve("zsh/vendor-completions/_warren"), ZshCompletion.render(commands));
         write(

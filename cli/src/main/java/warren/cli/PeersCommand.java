@@ -9,8 +9,8 @@ import warren.control.PeerStatus;
 
 /// `warren peers`: the other nodes, and how this one reaches them.
 final class PeersCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "peers",
                     "list the other nodes and the path to each",
                     List.of(),
@@ -19,9 +19,9 @@ final class PeersCommand {
 
     private PeersCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
-        boolean json = words.has(Option.JSON);
-        if (words.has(Watch.OPTION)) {
+    private static int run(Arguments arguments, Console console) throws IOException {
+        boolean json = arguments.has(Option.JSON);
+        if (arguments.has(Watch.OPTION)) {
             return Watch.run(console, json, out -> print(console.client().peers(), json, out));
         }
         print(console.client().peers(), json, console.out());

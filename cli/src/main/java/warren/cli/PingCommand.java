@@ -10,8 +10,8 @@ import warren.control.PingReport;
 
 /// `warren ping`: the path to a node, its delay and its MTU.
 final class PingCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "ping",
                     "show latency and path MTU to a node",
                     List.of("NODE"),
@@ -20,15 +20,15 @@ final class PingCommand {
 
     private PingCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
-        PingReport report = console.client().ping(new NodeRequest(words.operand(0)));
-        if (words.has(Option.JSON)) {
+    private static int run(Arguments arguments, Console console) throws IOException {
+        PingReport report = console.client().ping(new NodeRequest(arguments.operand(0)));
+        if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else {
             print(report, console.out());
         }
         if (report.hops().getFirst().micros().isEmpty()) {
-            console.complain(
+            console.printError(
                     report.name()
                             + " is not responding; run `warren why "
                             + report.name()

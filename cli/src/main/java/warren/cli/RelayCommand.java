@@ -19,8 +19,8 @@ final class RelayCommand {
                     "DIR",
                     "directory of the `members` file (default: /run/warren/relay)");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "relay",
                     "run a relay for nodes with no direct path (the agent starts it)",
                     List.of(),
@@ -29,11 +29,11 @@ final class RelayCommand {
 
     private RelayCommand() {}
 
-    private static int run(Words words, Console console) throws UsageException {
-        String directory = words.value(DIRECTORY);
+    private static int run(Arguments arguments, Console console) throws UsageException {
+        String directory = arguments.value(DIRECTORY);
         RelayOptions options =
                 new RelayOptions(
-                        words.number(PORT, RelayOptions.PORT, 1, MAX_PORT),
+                        arguments.number(PORT, RelayOptions.PORT, 1, MAX_PORT),
                         directory == null ? RelayOptions.DIRECTORY : Path.of(directory));
         return RelayProcess.run(options, console.out(), console.err());
     }

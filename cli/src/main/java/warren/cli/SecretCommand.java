@@ -8,8 +8,8 @@ import warren.control.SecretStatus;
 
 /// `warren secret rotate` and `warren secret status`.
 final class SecretCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "secret",
                     "rotate the cluster secret, or show the progress of a rotation",
                     List.of("rotate|status"),
@@ -18,17 +18,19 @@ final class SecretCommand {
 
     private SecretCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        return switch (words.operand(0)) {
-            case "rotate" -> rotate(words, console);
-            case "status" -> status(words, console);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        return switch (arguments.operand(0)) {
+            case "rotate" -> rotate(arguments, console);
+            case "status" -> status(arguments, console);
             default -> throw new UsageException("expected rotate or status");
         };
     }
 
-    private static int rotate(Words words, Console console) throws IOException, UsageException {
-        int seconds = SecretProgress.seconds(words);
-        boolean json = words.has(Option.JSON);
+    private static int rotate(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        int seconds = SecretProgress.seconds(arguments);
+        boolean json = arguments.has(Option.JSON);
         console.client().rotate();
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         if (json) {
@@ -40,15 +42,15 @@ final class SecretCommand {
         if (status.isDone() || seconds == 0) {
             return Exit.DONE;
         }
-        console.complain(
+        console.printError(
                 "not every node has the new secret yet; the rotation continues, check it with:"
                         + " warren secret status");
         return Exit.FAILED;
     }
 
-    private static int status(Words words, Console console) throws IOException {
+    private static int status(Arguments arguments, Console console) throws IOException {
         SecretStatus status = console.client().secret();
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(status.jsonText());
         } else {
             print(status, console);
@@ -58,7 +60,7 @@ final class SecretCommand {
     }
 
     private static void print(SecretStatus status, Console console) {
-        Facts facts = new Facts();
+        KeyValueTable facts = new KeyValueTable();
         facts.add("epoch", String.valueOf(status.epoch()));
         facts.add("held by", status.ready() + " of " + status.alive() + " nodes alive");
         facts.add("pending", SecretProgress.names(some(status, true)));

@@ -16,7 +16,7 @@ final class SecretProgress {
 
     private static final int TIMEOUT_SECONDS = 60;
     private static final int TIMEOUT_MAX = 86_400;
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
 
     private final Console console;
     private final boolean quiet;
@@ -28,8 +28,8 @@ final class SecretProgress {
         this.quiet = quiet;
     }
 
-    static int seconds(Words words) throws UsageException {
-        return words.number(TIMEOUT, TIMEOUT_SECONDS, 0, TIMEOUT_MAX);
+    static int seconds(Arguments arguments) throws UsageException {
+        return arguments.number(TIMEOUT, TIMEOUT_SECONDS, 0, TIMEOUT_MAX);
     }
 
     /// Waits until every node that is alive has the newest secret, or the time is up.
@@ -67,7 +67,7 @@ final class SecretProgress {
 
     private static void pause() throws IOException {
         try {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted; the rotation continues in the background", e);

@@ -13,8 +13,8 @@ final class StatusCommand {
                     "--check",
                     "exit with 1 if there is a problem or this host is not in a cluster");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "status",
                     "show this node's health, cluster and containers",
                     List.of(),
@@ -23,19 +23,20 @@ final class StatusCommand {
 
     private StatusCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        boolean json = words.has(Option.JSON);
-        if (words.has(Watch.OPTION)) {
-            if (words.has(CHECK)) {
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        boolean json = arguments.has(Option.JSON);
+        if (arguments.has(Watch.OPTION)) {
+            if (arguments.has(CHECK)) {
                 throw new UsageException("--check and --watch cannot be combined");
             }
             return Watch.run(console, json, out -> print(console.client().status(), json, out));
         }
         Status status = console.client().status();
         print(status, json, console.out());
-        if (words.has(CHECK)
+        if (arguments.has(CHECK)
                 && (!status.problems().isEmpty() || status.state() != Status.State.JOINED)) {
-            console.complain(
+            console.printError(
                     status.problems().isEmpty()
                             ? "this host is not in a cluster"
                             : "this node reports problems");

@@ -74,7 +74,7 @@ final class StatusText {
     }
 
     private static void printNode(Status status, NodeStatus node, PrintStream out) {
-        Facts facts = new Facts();
+        KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
         facts.add("version", version(node));
         facts.add("cluster", status.cluster());

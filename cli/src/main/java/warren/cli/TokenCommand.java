@@ -7,8 +7,8 @@ import warren.control.Token;
 
 /// `warren token`: prints the join token and nothing else, so that it can be piped.
 final class TokenCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "token",
                     "print the join token, which contains the cluster secret",
                     List.of(),
@@ -17,9 +17,9 @@ final class TokenCommand {
 
     private TokenCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
+    private static int run(Arguments arguments, Console console) throws IOException {
         Token token = console.client().token();
-        console.out().println(words.has(Option.JSON) ? token.jsonText() : token.token());
+        console.out().println(arguments.has(Option.JSON) ? token.jsonText() : token.token());
         return Exit.DONE;
     }
 }

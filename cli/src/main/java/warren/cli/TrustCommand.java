@@ -10,8 +10,8 @@ import warren.control.TrustRequest;
 final class TrustCommand {
     private static final Option REMOVE = Option.flag("--remove", "stop trusting the subnet");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "trust",
                     "use unencrypted VXLAN on a trusted subnet, or list trusted subnets",
                     List.of("[SUBNET]"),
@@ -20,9 +20,10 @@ final class TrustCommand {
 
     private TrustCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        String subnet = words.optionalOperand(0);
-        boolean remove = words.has(REMOVE);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        String subnet = arguments.optionalOperand(0);
+        boolean remove = arguments.has(REMOVE);
         if (subnet == null && remove) {
             throw new UsageException("--remove requires a SUBNET");
         }
@@ -30,7 +31,7 @@ final class TrustCommand {
                 subnet == null
                         ? console.client().trust()
                         : console.client().trust(new TrustRequest(subnet, remove));
-        if (words.has(Option.JSON)) {
+        if (arguments.has(Option.JSON)) {
             console.out().println(trust.jsonText());
         } else if (trust.subnets().isEmpty()) {
             console.out().println("No subnet is trusted: everything is encrypted.");

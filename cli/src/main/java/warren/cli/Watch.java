@@ -40,7 +40,7 @@ final class Watch {
             } catch (IOException e) {
                 console.out().print(before);
                 console.out().flush();
-                console.complain(String.valueOf(e.getMessage()));
+                console.printError(String.valueOf(e.getMessage()));
             }
             if (console.out().checkError()) {
                 return Exit.DONE; // Console.finish reports it

@@ -17,8 +17,8 @@ final class WebCommand {
                     "PORT",
                     "TCP port on 127.0.0.1; 0 picks a free one (default: " + DEFAULT_PORT + ")");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "web",
                     "serve a live, read-only view of the cluster for a browser",
                     List.of(),
@@ -27,8 +27,9 @@ final class WebCommand {
 
     private WebCommand() {}
 
-    private static int run(Words words, Console console) throws IOException, UsageException {
-        int port = words.number(PORT, DEFAULT_PORT, 0, 65535);
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        int port = arguments.number(PORT, DEFAULT_PORT, 0, 65535);
         ControlClient agent = console.client();
         NodeStatus node = agent.status().node();
         if (node == null) {

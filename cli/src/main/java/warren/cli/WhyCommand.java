@@ -9,8 +9,8 @@ import warren.control.WhyRequest;
 
 /// `warren why`: why one place reaches another, or does not.
 final class WhyCommand {
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "why",
                     "diagnose the path from A (default: this node) to node, container or address B",
                     List.of("[A]", "B"),
@@ -19,16 +19,16 @@ final class WhyCommand {
 
     private WhyCommand() {}
 
-    private static int run(Words words, Console console) throws IOException {
-        @Nullable String second = words.optionalOperand(1);
-        String first = words.operand(0);
+    private static int run(Arguments arguments, Console console) throws IOException {
+        @Nullable String second = arguments.optionalOperand(1);
+        String first = arguments.operand(0);
         Explanation why =
                 console.client()
                         .why(
                                 second == null
                                         ? new WhyRequest(null, first)
                                         : new WhyRequest(first, second));
-        ExplanationText.print(why, words.has(Option.JSON), console.out());
+        ExplanationText.print(why, arguments.has(Option.JSON), console.out());
         return Exit.DONE;
     }
 }

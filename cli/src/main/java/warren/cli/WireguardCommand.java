@@ -10,8 +10,8 @@ final class WireguardCommand {
     private static final Option FOREGROUND =
             Option.flag("-f", "stay in the foreground (also --foreground)");
 
-    static final Verb VERB =
-            new Verb(
+    static final Subcommand COMMAND =
+            new Subcommand(
                     "wireguard",
                     "run a userspace WireGuard device, as a replacement for wireguard-go",
                     List.of("IFACE"),
@@ -24,7 +24,7 @@ final class WireguardCommand {
         return WireguardProcess.run(arguments.toArray(String[]::new), console.out(), console.err());
     }
 
-    private static int never(Words words, Console console) {
+    private static int never(Arguments arguments, Console console) {
         throw new IllegalStateException("the tunnel parses its own words");
     }
 }

@@ -42,8 +42,8 @@ final class ZshCompletion {
             specs.add("1:subcommand:(" + String.join(" ", command.choices()) + ")");
         }
         specs.add("*: :()");
-        String words = specs.stream().map(ZshCompletion::quote).collect(joining(" "));
-        return (command.name() + ") _arguments : " + words + " ;;").indent(4);
+        String arguments = specs.stream().map(ZshCompletion::quote).collect(joining(" "));
+        return (command.name() + ") _arguments : " + arguments + " ;;").indent(4);
     }
 
     private static String spec(Option option) {

@@ -47,7 +47,7 @@ final class CommandsTest {
         agent.close();
     }
 
-    private int warren(String... words) {
+    private int warren(String... arguments) {
         out.reset();
         err.reset();
         return Commands.run(
@@ -56,7 +56,7 @@ final class CommandsTest {
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         () -> new ControlClient(directory.resolve("agent.sock"))),
-                words);
+                arguments);
     }
 
     private String out() {
@@ -353,7 +353,7 @@ final class CommandsTest {
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                PatientJoin.class.getName(),
+                                RetryingJoin.class.getName(),
                                 directory.resolve("agent.sock").toString())
                         .redirectError(said.toFile())
                         .start();

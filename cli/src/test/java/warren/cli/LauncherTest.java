@@ -52,12 +52,12 @@ final class LauncherTest {
 
     private record Result(int code, List<String> out, List<String> err) {}
 
-    private Result run(Path program, Map<String, String> environment, String... words)
+    private Result run(Path program, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(program.toString());
-        builder.command().addAll(Arrays.asList(words));
+        builder.command().addAll(Arrays.asList(arguments));
         builder.environment().keySet().removeIf(name -> name.startsWith("WARREN"));
         builder.environment().putAll(environment);
         Process process = builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
@@ -100,10 +100,10 @@ final class LauncherTest {
     @Test
     void prefersTheBundledRuntime() throws Exception {
         Path bundled = jdk("dist with blanks/runtime", "25").toRealPath();
-        List<String> words =
+        List<String> arguments =
                 run(launcher, Map.of("WARREN_JAVA_HOME", jdk("j", "25").toString())).out();
-        assertEquals(bundled.resolve("bin/java").toString(), words.getFirst());
-        assertFalse(words.contains("--module-path"), words.toString());
+        assertEquals(bundled.resolve("bin/java").toString(), arguments.getFirst());
+        assertFalse(arguments.contains("--module-path"), arguments.toString());
     }
 
     @Test
@@ -200,10 +200,10 @@ final class LauncherTest {
         Map<String, String> environment = Map.of("WARREN_JAVA_HOME", jdk("j", "25.0.1").toString());
         Files.createFile(launcher.resolveSibling("../warren.aot").normalize());
         Path cache = Files.createFile(launcher.resolveSibling("../wireguard.aot").normalize());
-        List<String> words = run(launcher, environment, "wireguard", "-f", "wg0").out();
-        assertTrue(words.contains("-XX:AOTCache=" + cache.toRealPath()), words.toString());
-        int main = words.indexOf("warren.tunnel/warren.tunnel.WireguardMain");
-        assertEquals(List.of("-f", "wg0"), words.subList(main + 1, main + 3));
+        List<String> arguments = run(launcher, environment, "wireguard", "-f", "wg0").out();
+        assertTrue(arguments.contains("-XX:AOTCache=" + cache.toRealPath()), arguments.toString());
+        int main = arguments.indexOf("warren.tunnel/warren.tunnel.WireguardMain");
+        assertEquals(List.of("-f", "wg0"), arguments.subList(main + 1, main + 3));
         List<String> help = run(launcher, environment, "wireguard", "--help").out();
         int cli = help.indexOf("warren.cli/warren.cli.Main");
         assertEquals(List.of("wireguard", "--help"), help.subList(cli + 1, cli + 3));
@@ -212,10 +212,10 @@ final class LauncherTest {
     @Test
     void theRelayGetsTheTunnelsFlagsAndItsWordsFromTheCommandLine() throws Exception {
         Map<String, String> environment = Map.of("WARREN_JAVA_HOME", jdk("j", "25.0.1").toString());
-        List<String> words = run(launcher, environment, "relay", "--port", "1").out();
-        assertTrue(words.containsAll(TunnelJvm.FLAGS), words.toString());
-        int cli = words.indexOf("warren.cli/warren.cli.Main");
-        assertEquals(List.of("relay", "--port", "1"), words.subList(cli + 1, cli + 4));
+        List<String> arguments = run(launcher, environment, "relay", "--port", "1").out();
+        assertTrue(arguments.containsAll(TunnelJvm.FLAGS), arguments.toString());
+        int cli = arguments.indexOf("warren.cli/warren.cli.Main");
+        assertEquals(List.of("relay", "--port", "1"), arguments.subList(cli + 1, cli + 4));
     }
 
     @Test

@@ -45,8 +45,8 @@ final class LongArgumentTest {
     void noCommandFillsTheScreen(String piece) {
         String huge = piece.repeat(SIZE / piece.length());
         List<String> offenders = new ArrayList<>();
-        for (Verb verb : Commands.VERBS) {
-            for (List<String> line : linesWith(huge, verb)) {
+        for (Subcommand subcommand : Commands.COMMANDS) {
+            for (List<String> line : linesWith(huge, subcommand)) {
                 String output = run(line.toArray(String[]::new));
                 if (output.length() > SCREEN || output.contains("\u001b")) {
                     offenders.add(String.join(" ", line).replace(huge, "HUGE"));
@@ -72,26 +72,28 @@ final class LongArgumentTest {
     }
 
     /// Command lines with `huge` as an unknown option, as each operand and as each option's value.
-    private static List<List<String>> linesWith(String huge, Verb verb) {
+    private static List<List<String>> linesWith(String huge, Subcommand subcommand) {
         List<List<String>> lines = new ArrayList<>();
-        lines.add(List.of(verb.name(), "--" + huge));
-        if (LOCAL.contains(verb.name())) {
-            lines.add(List.of(verb.name(), huge));
+        lines.add(List.of(subcommand.name(), "--" + huge));
+        if (LOCAL.contains(subcommand.name())) {
+            lines.add(List.of(subcommand.name(), huge));
             return lines;
         }
-        List<String> valid = new ArrayList<>(List.of(verb.name()));
-        verb.operands().forEach(operand -> valid.add(operand.replaceAll("[\\[\\]]|[|].*", "")));
-        for (Option option : verb.options()) {
+        List<String> valid = new ArrayList<>(List.of(subcommand.name()));
+        subcommand
+                .operands()
+                .forEach(operand -> valid.add(operand.replaceAll("[\\[\\]]|[|].*", "")));
+        for (Option option : subcommand.options()) {
             if (option.required()) {
                 valid.add(option.name() + "=value");
             }
         }
-        for (int i = 1; i <= verb.operands().size(); i++) {
+        for (int i = 1; i <= subcommand.operands().size(); i++) {
             List<String> line = new ArrayList<>(valid);
             line.set(i, huge);
             lines.add(line);
         }
-        for (Option option : verb.options()) {
+        for (Option option : subcommand.options()) {
             List<String> line = new ArrayList<>(valid);
             line.add(option.name() + "=" + huge);
             lines.add(line);
@@ -99,7 +101,7 @@ final class LongArgumentTest {
         return lines;
     }
 
-    private String run(String... words) {
+    private String run(String... arguments) {
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(screen, true, UTF_8);
         Console console =
@@ -108,7 +110,7 @@ final class LongArgumentTest {
                         out,
                         out,
                         () -> new ControlClient(directory.resolve("agent.sock")));
-        var _ = Commands.run(console, words);
+        var _ = Commands.run(console, arguments);
         return screen.toString(UTF_8);
     }
 }

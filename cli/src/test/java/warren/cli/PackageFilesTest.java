@@ -72,7 +72,9 @@ final class PackageFilesTest {
         cases.put("attach x --netns samp", "attach x --netns sample");
         cases.put("ping samp", "ping samp");
         cases.put("ping docker ena", "ping docker ena");
-        Commands.VERBS.forEach(verb -> cases.put(verb.name() + " --hel", verb.name() + " --help"));
+        Commands.COMMANDS.forEach(
+                subcommand ->
+                        cases.put(subcommand.name() + " --hel", subcommand.name() + " --help"));
         List<String> command =
                 new ArrayList<>(
                         shell.equals("fish")
@@ -90,9 +92,11 @@ final class PackageFilesTest {
         String page =
                 run(List.of("man", "--warnings", "-l", "man/man1/warren.1"))
                         .replaceAll("\\s+", " ");
-        for (Verb verb : Commands.VERBS) {
-            assertTrue(page.contains(verb.synopsis() + " " + verb.summary()), verb.name());
-            for (Option option : verb.options()) {
+        for (Subcommand subcommand : Commands.COMMANDS) {
+            assertTrue(
+                    page.contains(subcommand.synopsis() + " " + subcommand.summary()),
+                    subcommand.name());
+            for (Option option : subcommand.options()) {
                 assertTrue(page.contains(option.synopsis() + " " + option.help()), option.name());
             }
         }

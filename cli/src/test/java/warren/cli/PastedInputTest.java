@@ -99,9 +99,9 @@ final class PastedInputTest {
         assertFalse(run(InputStream.nullInputStream(), "status").contains("agent.conf"));
     }
 
-    private String run(InputStream in, String... words) {
+    private String run(InputStream in, String... arguments) {
         screen.reset();
-        var _ = Commands.run(console(in), words);
+        var _ = Commands.run(console(in), arguments);
         return screen.toString(StandardCharsets.UTF_8);
     }
 

@@ -148,7 +148,7 @@ final class SecretCommandsTest {
                 text(out));
     }
 
-    private int warren(String... words) {
+    private int warren(String... arguments) {
         out.reset();
         err.reset();
         return Commands.run(
@@ -157,7 +157,7 @@ final class SecretCommandsTest {
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         () -> new ControlClient(directory.resolve("agent.sock"))),
-                words);
+                arguments);
     }
 
     private static String text(ByteArrayOutputStream bytes) {

@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 /// Waits for a condition that other processes bring about.
 public final class Await {
     /// Long, because several tests share a machine with few cores.
-    public static final Duration PATIENCE = Duration.ofMinutes(3);
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
     private Await() {}
 
     public static void until(String what, BooleanSupplier condition) {
-        until(what, PATIENCE, condition);
+        until(what, TIMEOUT, condition);
     }
 
     public static void until(String what, Duration limit, BooleanSupplier condition) {

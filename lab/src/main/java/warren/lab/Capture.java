@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /// Captures everything on a LAN with `tcpdump`, from the constructor until [#stop].
 public final class Capture {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path pcap;
     private final Running tcpdump;
@@ -22,8 +22,7 @@ public final class Capture {
         // -Z root: Debian's tcpdump would drop root before it opens the file.
         String line = "tcpdump -i br0 --immediate-mode -U -Z root -w " + file + " " + filter;
         tcpdump = bridge.start(bridge.file(file + ".log"), line.split(" "));
-        tcpdump.await(
-                "it listens", Await.PATIENCE, () -> tcpdump.output().contains("listening on"));
+        tcpdump.await("it listens", Await.TIMEOUT, () -> tcpdump.output().contains("listening on"));
     }
 
     /// The capture until now. Its last record may be incomplete.
@@ -35,11 +34,11 @@ public final class Capture {
         }
     }
 
-    /// Ends the capture as soon as `complete` accepts it, or after [#PATIENCE] in any case.
+    /// Ends the capture as soon as `complete` accepts it, or after [#TIMEOUT] in any case.
     ///
     /// @return the pcap file
     public byte[] stop(Predicate<byte[]> complete) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Await.until(
                 "the capture is complete or late",
                 () -> complete.test(soFar()) || deadline - System.nanoTime() < 0);

@@ -41,12 +41,12 @@ public final class Command {
     }
 
     public static Result run(String... line) {
-        return run(List.of(line), "", Await.PATIENCE);
+        return run(List.of(line), "", Await.TIMEOUT);
     }
 
     /// @param input the program's standard input
-    /// @param patience the time after which the program is killed and the call fails
-    public static Result run(List<String> line, String input, Duration patience) {
+    /// @param timeout the time after which the program is killed and the call fails
+    public static Result run(List<String> line, String input, Duration timeout) {
         String words = String.join(" ", line);
         try {
             Process process = new ProcessBuilder(line).start();
@@ -57,10 +57,10 @@ public final class Command {
             } catch (IOException _) {
                 // The program ended without reading its input. Its exit status says more.
             }
-            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
-                throw new LabException(words + ": no end after " + patience.toSeconds() + " s");
+                throw new LabException(words + ": no end after " + timeout.toSeconds() + " s");
             }
             return new Result(line, process.exitValue(), out.get(), err.get());
         } catch (IOException | InterruptedException | ExecutionException e) {

@@ -22,7 +22,7 @@ public final class Docker implements AutoCloseable {
 
     public Docker(Machine machine) {
         this.machine = machine;
-        this.group = ControlGroups.name("docker", machine);
+        this.group = Cgroups.name("docker", machine);
         // dockerd writes here regardless of its options.
         machine.sh("mkdir -p /etc/docker; mount -t tmpfs docker /etc/docker");
         String programs =
@@ -157,6 +157,6 @@ public final class Docker implements AutoCloseable {
     @Override
     public void close() {
         machine.close();
-        ControlGroups.remove(group);
+        Cgroups.remove(group);
     }
 }

@@ -123,7 +123,7 @@ public final class Machine implements AutoCloseable {
     }
 
     public Command.Result runWithInput(String input, String... command) {
-        return Command.run(on(command), input, Await.PATIENCE);
+        return Command.run(on(command), input, Await.TIMEOUT);
     }
 
     public boolean succeeds(String... command) {

@@ -23,7 +23,7 @@ public final class Podman implements AutoCloseable {
 
     public Podman(Machine machine) {
         this.machine = machine;
-        this.group = ControlGroups.name("podman", machine);
+        this.group = Cgroups.name("podman", machine);
         machine.write("/run/containers.conf", CONFIGURATION);
         CniPlugins.own(machine);
         machine.sh("mkdir -p /run/rootfs/tmp");
@@ -69,6 +69,6 @@ public final class Podman implements AutoCloseable {
     @Override
     public void close() {
         machine.close();
-        ControlGroups.remove(group);
+        Cgroups.remove(group);
     }
 }

@@ -57,7 +57,7 @@ public record Running(Process nsenter, Path log) {
         Path status = Path.of("/proc/" + pid() + "/status");
         await(
                 "it is idle",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> {
                     try {
                         return Files.readString(status).contains("\nState:\tS");

@@ -35,7 +35,7 @@ public final class Traffic {
         server = start(sites.b, "iperf3 -s -1");
         server.await(
                 "iperf3 listens",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () ->
                         !sites.b
                                 .inContainer(CONTAINER, "ss", "-Hltn", "sport = 5201")
@@ -79,10 +79,10 @@ public final class Traffic {
     private void awaitProgress() {
         int replies = replies().size() + 20;
         long segments = counters(sites.b).required("TcpInSegs").asLong() + 30;
-        ping.await("pings are answered", Await.PATIENCE, () -> replies().size() >= replies);
+        ping.await("pings are answered", Await.TIMEOUT, () -> replies().size() >= replies);
         stream.await(
                 "TCP delivers data",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> counters(sites.b).required("TcpInSegs").asLong() >= segments);
         if (!stream.isAlive()) {
             throw new LabException("the TCP connection broke: " + stream.output());

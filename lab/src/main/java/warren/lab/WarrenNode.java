@@ -103,7 +103,7 @@ public final class WarrenNode {
         ControlClient client = control();
         Await.until(
                 machine.name() + ": " + what,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> {
                     try {
                         return condition.holds(client);
@@ -176,7 +176,7 @@ public final class WarrenNode {
     public void awaitPing(String container, String address) {
         Await.until(
                 container + " on " + machine.name() + " reaches " + address,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> reaches(container, address),
                 this::evidence);
     }

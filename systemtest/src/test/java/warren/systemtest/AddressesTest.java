@@ -36,7 +36,7 @@ import warren.lab.WarrenNode;
 @Tag("long")
 @Scenario
 final class AddressesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String BOTH_WANT = "10.100.0.50";
 
     @AutoClose private static Lan lan;
@@ -119,7 +119,7 @@ final class AddressesTest {
 
         Await.until(
                 "exactly one side names the conflict",
-                PATIENCE,
+                TIMEOUT,
                 () -> conflicts(b) + conflicts(c) == 1,
                 () -> b.warren("status").out() + c.warren("status").out() + b.log() + c.log());
         WarrenNode loser = conflicts(b) == 1 ? b : c;

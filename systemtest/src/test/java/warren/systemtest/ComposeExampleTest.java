@@ -78,7 +78,7 @@ final class ComposeExampleTest {
         try (NetworkNamespace proxy = NetworkNamespace.open(first.namespace(PROXY))) {
             assertEquals(
                     DnsProbe.Outcome.NXDOMAIN,
-                    proxy.run(() -> DnsProbe.query("db", Await.PATIENCE)));
+                    proxy.run(() -> DnsProbe.query("db", Await.TIMEOUT)));
         }
         assertFalse(connects(first, PROXY, second.address(DB, "backend"), 6379));
         assertTrue(connects(first, PROXY, DockerCluster.GATEWAY, 53));

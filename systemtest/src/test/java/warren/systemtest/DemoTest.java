@@ -29,7 +29,7 @@ import warren.lab.Machine;
 /// `warren demo`: its claims hold, and it leaves nothing behind.
 @Tag("root")
 final class DemoTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// The directories that the demo must create on this machine, and so must remove.
     private final List<Path> mountPoints =
@@ -74,7 +74,7 @@ final class DemoTest {
         Future<List<String>> story =
                 CompletableFuture.supplyAsync(() -> demo.errorReader().lines().toList());
         String out = new String(demo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(demo.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         assertEquals(0, demo.exitValue(), out);
         boolean byDocker = story.get().stream().anyMatch(line -> line.contains("$ docker run "));
         assertEquals(option.equals("--docker"), byDocker, story.get()::toString);
@@ -117,7 +117,7 @@ final class DemoTest {
         }
         assertTrue(line != null, "the demo ended before: " + step);
         demo.toHandle().destroy();
-        assertTrue(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(demo.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         assertTrue(demo.exitValue() != 0);
         assertNothingIsLeft();
     }
@@ -128,15 +128,15 @@ final class DemoTest {
         try {
             Await.until(
                     "it captures",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> processes().stream().anyMatch(line -> line.contains("tcpdump -n")));
             demo.destroyForcibly().waitFor();
-            Await.until("no process is left", PATIENCE, () -> processes().isEmpty());
+            Await.until("no process is left", TIMEOUT, () -> processes().isEmpty());
         } finally {
             start("--nodes", "2"); // the next demo removes the killed one's names
             String _ = demo.inputReader(StandardCharsets.UTF_8).readLine();
             demo.toHandle().destroy();
-            assertTrue(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertTrue(demo.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
         assertNothingIsLeft();
     }

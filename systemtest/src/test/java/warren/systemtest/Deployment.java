@@ -154,7 +154,7 @@ final class Deployment implements AutoCloseable {
     void awaitAnswer(String client, String query, String expected) {
         Await.until(
                 query + " is " + expected,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> dig(client, query).equals(expected),
                 () -> dig(client, query));
     }

@@ -143,7 +143,7 @@ final class DnsLoadTest {
         cluster.a.machine().sh("docker kill $(docker ps --quiet --filter name=^c)");
         Await.until(
                 "back to %d namespaces and %d descriptors".formatted(namespaces, descriptors),
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> namespaces() == namespaces && descriptors() <= descriptors,
                 () -> namespaces() + " namespaces, " + descriptors() + " descriptors");
     }

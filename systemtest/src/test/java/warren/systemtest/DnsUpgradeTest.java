@@ -67,7 +67,7 @@ final class DnsUpgradeTest {
                 () -> cluster.onB.exec("cache", "busybox", "wget", "-qO-", server + "/hostname");
         Await.until(
                 "cache reaches " + server,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> fetch.get().exit() == 0,
                 () -> fetch.get().toString());
     }

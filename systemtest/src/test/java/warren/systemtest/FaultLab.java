@@ -83,8 +83,7 @@ final class FaultLab implements AutoCloseable {
                                 protocol,
                                 Integer.toString(port));
         listener = started;
-        started.await(
-                "the port is bound", Await.PATIENCE, () -> started.output().contains("bound"));
+        started.await("the port is bound", Await.TIMEOUT, () -> started.output().contains("bound"));
     }
 
     void freePort() {

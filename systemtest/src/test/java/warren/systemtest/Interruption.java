@@ -62,7 +62,7 @@ final class Interruption {
         long enough = receivedSegments(receiver) + 30;
         Await.until(
                 "the TCP stream delivers data",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> !stream.isAlive() || receivedSegments(receiver) >= enough,
                 stream::output);
         assertTrue(stream.isAlive(), stream::output);

@@ -85,7 +85,7 @@ final class InvitationTest {
         issuer.stopAgent("TERM");
 
         Running setup = machine.start(machine.file("/run/setup.log"), "sh", "-c", script);
-        setup.await("it retries", Await.PATIENCE, () -> setup.output().contains("retrying"));
+        setup.await("it retries", Await.TIMEOUT, () -> setup.output().contains("retrying"));
         issuer.startAgent();
         Await.until("the script exits", () -> !setup.isAlive());
         assertEquals(0, setup.nsenter().exitValue(), setup::output);

@@ -78,7 +78,7 @@ final class KeyRotationKillTest {
         Running strace =
                 node.machine()
                         .start(node.machine().file("/run/strace-" + step), command.split(" "));
-        strace.await("strace attaches", Await.PATIENCE, () -> strace.output().contains("attached"));
+        strace.await("strace attaches", Await.TIMEOUT, () -> strace.output().contains("attached"));
         try {
             node.control().rotateKey();
         } catch (IOException _) {
@@ -86,7 +86,7 @@ final class KeyRotationKillTest {
         }
         Await.until(
                 "the agent is killed at " + step,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> !node.agent().isAlive(),
                 strace::output);
     }

@@ -74,7 +74,7 @@ final class NamesTest {
     private static void awaitAddress(String name, String address) {
         Await.until(
                 "db finds " + name,
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> lookUp(name).out().startsWith(address + " "),
                 () -> lookUp(name) + b.machine().sh("ss -lnptu; nft list ruleset") + b.log());
     }

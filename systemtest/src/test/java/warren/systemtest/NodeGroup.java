@@ -33,7 +33,7 @@ final class NodeGroup implements AutoCloseable {
     /// How many JVMs start at the same time. More would only slow each other down on a few cores.
     private static final int AT_ONCE = 2;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Lan lan = new Lan();
     private final List<WarrenNode> nodes = new ArrayList<>();
@@ -63,7 +63,7 @@ final class NodeGroup implements AutoCloseable {
                     launch(node);
                     Await.until(
                             node.machine().name() + " joins",
-                            PATIENCE,
+                            TIMEOUT,
                             () -> joins(node, token),
                             node::log);
                 });
@@ -113,7 +113,7 @@ final class NodeGroup implements AutoCloseable {
         long start = System.nanoTime();
         Await.until(
                 "secret " + number + " is everywhere",
-                PATIENCE,
+                TIMEOUT,
                 () -> nodes.stream().allMatch(node -> holds(node, number)),
                 () -> nodes.stream().filter(node -> !holds(node, number)).toList().toString());
         return Duration.ofNanos(System.nanoTime() - start);
@@ -150,7 +150,7 @@ final class NodeGroup implements AutoCloseable {
         }
         Await.until(
                 "end of " + machine.name(),
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         Footprint.find(machine, Footprint.Role.AGENT).isEmpty()
                                 && Footprint.find(machine, Footprint.Role.TUNNEL).isEmpty());
@@ -165,7 +165,7 @@ final class NodeGroup implements AutoCloseable {
         node.launchAgent();
         Await.until(
                 "agent of " + node.machine().name() + " answers",
-                PATIENCE,
+                TIMEOUT,
                 () -> answers(node),
                 node::log);
     }
@@ -213,7 +213,7 @@ final class NodeGroup implements AutoCloseable {
         List<Integer> left = new ArrayList<>(who);
         Await.until(
                 what,
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     left.removeIf(i -> expected.test(i, view(i)));
                     return left.isEmpty();

@@ -89,7 +89,7 @@ final class ProcessReplacementTest {
         run(node, release("110ed4d3"), TUNNEL);
         Await.until(
                 "110ed4d3 has replaced the relay",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> {
                     if (node.ask(ControlClient::status).problems().toString().contains(NO_HOLDER)) {
                         node.upgrade(release("110ed4d3"));
@@ -109,7 +109,7 @@ final class ProcessReplacementTest {
                 (port, pid) ->
                         Await.until(
                                 "a new process has port " + port,
-                                Await.PATIENCE,
+                                Await.TIMEOUT,
                                 () -> !List.of("", pid).contains(process(node, port)),
                                 node::log));
     }

@@ -39,7 +39,7 @@ final class Prometheus {
                         "--web.listen-address=" + ADDRESS);
         server.await(
                 "Prometheus is ready",
-                Await.PATIENCE,
+                Await.TIMEOUT,
                 () -> machine.succeeds("curl", "-f", "--noproxy", "*", ADDRESS + "/-/ready"));
     }
 
@@ -49,7 +49,7 @@ final class Prometheus {
 
     /// Waits until the query returns a finite value. An invalid query fails at once.
     void awaitData(String query) {
-        server.await("data for " + query, Await.PATIENCE, () -> hasData(query));
+        server.await("data for " + query, Await.TIMEOUT, () -> hasData(query));
     }
 
     private boolean hasData(String query) {

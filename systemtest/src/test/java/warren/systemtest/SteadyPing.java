@@ -14,7 +14,7 @@ import warren.lab.WarrenNode;
 /// Pings from a container to an address twenty times a second, during an event that must not lose a
 /// packet.
 final class SteadyPing {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int SOME = 20;
 
     private final Running ping;
@@ -33,8 +33,7 @@ final class SteadyPing {
 
     private void awaitMore() {
         int enough = answered().size() + SOME;
-        Await.until(
-                "pings are answered", PATIENCE, () -> answered().size() >= enough, ping::output);
+        Await.until("pings are answered", TIMEOUT, () -> answered().size() >= enough, ping::output);
     }
 
     /// Stops after some more answers.

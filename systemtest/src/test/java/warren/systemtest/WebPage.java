@@ -24,8 +24,7 @@ final class WebPage implements AutoCloseable {
                         "web",
                         "--port",
                         "0");
-        server.await(
-                "the URL is printed", Await.PATIENCE, () -> server.output().contains("Ctrl-C"));
+        server.await("the URL is printed", Await.TIMEOUT, () -> server.output().contains("Ctrl-C"));
     }
 
     String url() {
@@ -52,7 +51,7 @@ final class WebPage implements AutoCloseable {
                                 file.normalize().toString(),
                                 url()));
         line.addAll(List.of(arguments));
-        return Command.run(line, "", Await.PATIENCE).orFail().out().strip();
+        return Command.run(line, "", Await.TIMEOUT).orFail().out().strip();
     }
 
     @Override

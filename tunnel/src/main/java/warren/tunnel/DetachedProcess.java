@@ -100,13 +100,13 @@ public final class DetachedProcess {
         }
     }
 
-    /// Waits until the process is ready, at most `patience`.
+    /// Waits until the process is ready, at most `timeout`.
     ///
     /// @return false if it is still starting
     /// @throws IOException with the reason in one line if it did not start
-    public boolean awaitReady(Duration patience) throws IOException, InterruptedException {
+    public boolean awaitReady(Duration timeout) throws IOException, InterruptedException {
         try {
-            String line = report.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            String line = report.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (line.equals(READY)) {
                 return true;
             }

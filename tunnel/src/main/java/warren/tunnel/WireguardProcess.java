@@ -14,9 +14,9 @@ import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.linux.tun.Tun;
 import warren.tunnel.cipher.AeadChoice;
-import warren.tunnel.device.Ending;
 import warren.tunnel.device.Offloads;
 import warren.tunnel.device.Queues;
+import warren.tunnel.device.Shutdown;
 import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.uapi.UapiClient;
@@ -144,7 +144,7 @@ public final class WireguardProcess {
             out.println(DetachedProcess.READY);
             out.close();
         }
-        Ending.Reason reason = device.await();
+        Shutdown.Reason reason = device.await();
         device.close();
         System.getLogger(WireguardProcess.class.getName())
                 .log(System.Logger.Level.INFO, "Tunnel stopped: {0}", reason.text);
@@ -153,7 +153,7 @@ public final class WireguardProcess {
         } catch (IllegalStateException _) { // a signal ended the device: the hook ends the process
             return DONE;
         }
-        return reason == Ending.Reason.FAILED ? FAILED : DONE;
+        return reason == Shutdown.Reason.FAILED ? FAILED : DONE;
     }
 
     /// Makes the interface and, if the agent asks for it, marks it at once: the agent must

@@ -23,7 +23,7 @@ import warren.net.PrivateKey;
 import warren.tunnel.device.Offloads;
 import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
-import warren.tunnel.packet.PacketRoom;
+import warren.tunnel.packet.BatchLayout;
 import warren.tunnel.packet.Segmenter;
 import warren.tunnel.uapi.UapiClient;
 import warren.wireguard.Aead;
@@ -40,7 +40,7 @@ final class PipedPair implements AutoCloseable {
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment frame = arena.allocate(VnetHeader.LENGTH + 65_535L, 64);
-    private final PacketRoom room = new PacketRoom(arena);
+    private final BatchLayout room = new BatchLayout(arena);
     private final Segmenter segmenter = new Segmenter();
     private final Path directory;
     private final TunPipe leftPipe = TunPipe.open("left");

@@ -56,12 +56,12 @@ class RelayTest {
     }
 
     private void stream() {
-        for (String way : new String[] {"--format=m", "--reverse"}) {
+        for (String selected : new String[] {"--format=m", "--reverse"}) {
             pair.b.start("iperf.log", "iperf3", "-s", "-1");
             Await.until(
                     "iperf3 listens",
                     () -> pair.b.succeeds("sh", "-c", "ss -ltnH | grep -q :5201"));
-            pair.a.run("iperf3 -c 10.50.0.2 -n 50M " + way);
+            pair.a.run("iperf3 -c 10.50.0.2 -n 50M " + selected);
             Await.until("iperf3 ends", () -> !pair.b.succeeds("pgrep", "iperf3"));
         }
     }

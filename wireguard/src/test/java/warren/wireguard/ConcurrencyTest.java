@@ -21,7 +21,7 @@ import warren.net.IpPrefix;
 /// peers. The AEAD detects a key that two threads use at once, or that is used after it was closed.
 class ConcurrencyTest {
     private static final int PACKETS_EACH_WAY = 2000;
-    private static final long PATIENCE_NANOS = 60 * TestPair.SECOND;
+    private static final long TIMEOUT_NANOS = 60 * TestPair.SECOND;
     private static final long TIME_UNTIL = 600 * TestPair.SECOND;
 
     private final ClearAead aead = new ClearAead();
@@ -65,13 +65,13 @@ class ConcurrencyTest {
     /// A slow machine may take any time, as long as packets keep arriving in both directions.
     private void awaitEnoughOrStall() {
         long delivered = 0;
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!stop.get() && !isEnough() && deadline - System.nanoTime() > 0) {
             LockSupport.parkNanos(TestPair.MILLISECOND);
             long eachWay = Math.min(a.delivered.get(), b.delivered.get());
             if (eachWay > delivered) {
                 delivered = eachWay;
-                deadline = System.nanoTime() + PATIENCE_NANOS;
+                deadline = System.nanoTime() + TIMEOUT_NANOS;
             }
         }
     }

@@ -32,7 +32,7 @@ public interface AgentApi {
     /// Answers a call of the CNI plugin. Refusals and failures are answers too.
     ///
     /// @param request as the plugin's launcher sends it
-    CniAnswer cni(byte[] request);
+    CniResponse cni(byte[] request);
 
     /// The node that this machine is.
     ///

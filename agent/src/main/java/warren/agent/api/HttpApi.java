@@ -115,7 +115,7 @@ public final class HttpApi implements AutoCloseable {
     }
 
     private void cni(ServerRequest request, ServerResponse response) throws IOException {
-        CniAnswer answer = agent.cni(JsonServer.body(request));
+        CniResponse answer = agent.cni(JsonServer.body(request));
         byte[] json = answer.json().getBytes(StandardCharsets.UTF_8);
         JsonServer.send(response, answer.isDone() ? 200 : 409, json);
     }

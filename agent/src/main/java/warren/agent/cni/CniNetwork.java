@@ -59,7 +59,7 @@ public final class CniNetwork {
     }
 
     ObjectNode add(CniCall call) throws CniException, IOException {
-        CniWishes wishes = CniWishes.of(call, cluster);
+        CniOptions desiredPeers = CniOptions.of(call, cluster);
         String key = key(call);
         requireUsable(call, key);
         if (attachments.isAttached(key)) {
@@ -70,11 +70,11 @@ public final class CniNetwork {
                     "the container runtime has to DEL it first");
         }
         Path netns = Path.of(call.netns());
-        IpAddress ipv4 = reserve(key, netns, wishes);
+        IpAddress ipv4 = reserve(key, netns, desiredPeers);
         IpAddress ipv6 = NodeAddress.container(cluster.id(), ipv4);
         try {
             ContainerLink link =
-                    attachments.plugIn(key, wishes.names(), netns, call.ifname(), ipv4);
+                    attachments.attachLink(key, desiredPeers.names(), netns, call.ifname(), ipv4);
             return CniResult.of(call, link, List.of(ipv4, ipv6));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());
@@ -100,10 +100,10 @@ public final class CniNetwork {
         }
     }
 
-    private IpAddress reserve(String key, Path netns, CniWishes wishes)
+    private IpAddress reserve(String key, Path netns, CniOptions desiredPeers)
             throws CniException, IOException {
         try {
-            return attachments.reserve(key, netns, wishes.address());
+            return attachments.reserve(key, netns, desiredPeers.address());
         } catch (RefusedException e) {
             requireNamespace(netns);
             // Anything else may go: containers end, tunnels start.
@@ -133,7 +133,7 @@ public final class CniNetwork {
 
     private void delete(String key) {
         try {
-            attachments.unplug(key);
+            attachments.detachLink(key);
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
@@ -163,7 +163,7 @@ public final class CniNetwork {
 
     /// Refuses where an `ADD` would fail.
     void status(CniCall call) throws CniException, IOException {
-        CniWishes _ = CniWishes.of(call, cluster);
+        CniOptions _ = CniOptions.of(call, cluster);
         try {
             attachments.requireReady();
         } catch (RefusedException e) {

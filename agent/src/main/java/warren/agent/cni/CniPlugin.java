@@ -6,7 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
-import warren.agent.api.CniAnswer;
+import warren.agent.api.CniResponse;
 import warren.agent.cni.CniCall.Command;
 import warren.agent.cni.CniException.Code;
 import warren.control.RefusedException;
@@ -30,7 +30,7 @@ public final class CniPlugin {
     }
 
     /// @param request see [CniCall#parse]
-    public CniAnswer answer(byte[] request) {
+    public CniResponse answer(byte[] request) {
         try {
             return netavark.answer(CniCall.parse(request));
         } catch (CniException e) {
@@ -38,9 +38,9 @@ public final class CniPlugin {
         }
     }
 
-    private CniAnswer answer(CniCall call) {
+    private CniResponse answer(CniCall call) {
         try {
-            return new CniAnswer(true, run(call.command(), call));
+            return new CniResponse(true, run(call.command(), call));
         } catch (CniException e) {
             return error(call.version(), e);
         } catch (IOException e) {
@@ -84,7 +84,7 @@ public final class CniPlugin {
         }
     }
 
-    private static CniAnswer error(String version, CniException e) {
+    private static CniResponse error(String version, CniException e) {
         String message = UserText.shorten(e.message());
         LOG.log(Level.WARNING, "CNI call refused code={0} reason={1}", e.code(), message);
         ObjectNode error =
@@ -97,6 +97,6 @@ public final class CniPlugin {
         if (details != null) {
             error.put("details", UserText.shorten(details));
         }
-        return new CniAnswer(false, error.toString());
+        return new CniResponse(false, error.toString());
     }
 }

@@ -8,7 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
-import warren.agent.api.CniAnswer;
+import warren.agent.api.CniResponse;
 import warren.control.text.UserText;
 
 /// Podman's netavark has a
@@ -18,14 +18,14 @@ final class Netavark {
     /// Of a separate network, among the options that Podman keeps and passes on.
     private static final String SUBNET = "subnet";
 
-    private final Function<CniCall, CniAnswer> cni;
+    private final Function<CniCall, CniResponse> cni;
 
-    Netavark(Function<CniCall, CniAnswer> cni) {
+    Netavark(Function<CniCall, CniResponse> cni) {
         this.cni = cni;
     }
 
     /// @param call with a subcommand as its `CNI_COMMAND`
-    CniAnswer answer(CniCall call) {
+    CniResponse answer(CniCall call) {
         JsonNode input = call.configuration();
         return switch (call.variables().get("CNI_COMMAND")) {
             case "create" -> create(input);
@@ -37,7 +37,7 @@ final class Netavark {
 
     /// The driver `none` and no subnet keep Podman from choosing addresses itself. It passes on
     /// those that users ask for.
-    private CniAnswer create(JsonNode input) {
+    private CniResponse create(JsonNode input) {
         if (input.path("internal").booleanValue(false) || input.path("subnets").size() > 1) {
             return error("a Warren network cannot be internal or have several subnets");
         }
@@ -48,17 +48,17 @@ final class Netavark {
         }
         network.putArray("subnets");
         network.put("dns_enabled", false).putObject("ipam_options").put("driver", "none");
-        CniAnswer status =
+        CniResponse status =
                 ask("STATUS", JsonNodeFactory.instance.objectNode().set("network", network), "");
-        return status.isDone() ? new CniAnswer(true, network.toString()) : status;
+        return status.isDone() ? new CniResponse(true, network.toString()) : status;
     }
 
-    private CniAnswer setup(JsonNode input, String netns) {
-        CniAnswer added = ask("ADD", input, netns);
-        return added.isDone() ? new CniAnswer(true, status(added.json())) : added;
+    private CniResponse setup(JsonNode input, String netns) {
+        CniResponse added = ask("ADD", input, netns);
+        return added.isDone() ? new CniResponse(true, status(added.json())) : added;
     }
 
-    private CniAnswer ask(String command, JsonNode input, String netns) {
+    private CniResponse ask(String command, JsonNode input, String netns) {
         JsonNode network = input.path("network");
         JsonNode options = input.path("network_options");
         Map<String, String> variables =
@@ -83,7 +83,7 @@ final class Netavark {
         runtime.set("ips", options.path("static_ips"));
         runtime.putObject("aliases")
                 .set(network.path("name").asString(""), options.path("aliases"));
-        CniAnswer answer = cni.apply(new CniCall(variables, configuration));
+        CniResponse answer = cni.apply(new CniCall(variables, configuration));
         if (answer.isDone()) {
             return answer;
         }
@@ -92,10 +92,10 @@ final class Netavark {
         return error(error.path("msg").asString("") + (details.isEmpty() ? "" : ": " + details));
     }
 
-    private static CniAnswer error(String message) {
+    private static CniResponse error(String message) {
         ObjectNode error =
                 JsonNodeFactory.instance.objectNode().put("error", UserText.shorten(message));
-        return new CniAnswer(false, error.toString());
+        return new CniResponse(false, error.toString());
     }
 
     /// @param result of `ADD`

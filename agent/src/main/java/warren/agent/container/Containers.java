@@ -53,7 +53,7 @@ public final class Containers {
     private final StateDirectory directory;
     private final ContainerFile file;
     private final Leases leases;
-    private final Plug plug;
+    private final Attacher attacher;
     private final ClusterId cluster;
     private final OverlayNetwork network;
     private final AddressPlan plan;
@@ -64,7 +64,7 @@ public final class Containers {
 
     public Containers(
             StateDirectory directory,
-            Plug plug,
+            Attacher attacher,
             ClusterId cluster,
             OverlayNetwork network,
             NodeId self,
@@ -73,7 +73,7 @@ public final class Containers {
         this.directory = directory;
         this.file = new ContainerFile(directory);
         this.leases = new Leases(directory, network);
-        this.plug = plug;
+        this.attacher = attacher;
         this.cluster = cluster;
         this.network = network;
         this.plan = loadPlan(network, self, random);
@@ -212,7 +212,7 @@ public final class Containers {
                             "invalid container name: " + name,
                             "use letters, digits and _./:-, at most 255"));
         }
-        NamespaceId namespace = plug.identify(netns);
+        NamespaceId namespace = attacher.identify(netns);
         if (attached.containsKey(name) && !isAttached(name)) {
             detach(name); // the sweep has not been there yet
         }
@@ -229,24 +229,24 @@ public final class Containers {
 
     /// Refuses a path that leads to no container's network namespace.
     public void requireNamespace(Path netns) throws IOException {
-        NamespaceId _ = plug.identify(netns);
+        NamespaceId _ = attacher.identify(netns);
     }
 
     /// Whether a container of this name is attached, and its namespace still there.
     public boolean isAttached(String name) throws IOException {
         Container container = attached.get(name);
-        return container != null && plug.isAlive(container);
+        return container != null && attacher.isAlive(container);
     }
 
     /// The container's end of its pair, as it is now; null if there is none.
     public @Nullable ContainerLink link(String name) throws IOException {
         Container container = attached.get(name);
-        return container == null ? null : plug.link(container);
+        return container == null ? null : attacher.link(container);
     }
 
     /// The same for a container that was attached just now.
     public ContainerLink requireLink(Container container) throws IOException {
-        ContainerLink link = plug.link(container);
+        ContainerLink link = attacher.link(container);
         if (link == null) {
             throw new IOException("container " + container.title() + " is gone already");
         }
@@ -413,14 +413,14 @@ public final class Containers {
 
     private void plug(Container container, int mtu) throws IOException {
         List<IpPrefix> prefixes = network.around(container.address()).prefixes(cluster);
-        plug.plug(container, ipv6(container), prefixes, mtu);
+        attacher.attach(container, ipv6(container), prefixes, mtu);
     }
 
     /// Identifies the namespace again, because it may have gone since the address was reserved. If
     /// so, frees the address.
     private NamespaceId identifyReserved(String name, Path netns) throws IOException {
         try {
-            return plug.identify(netns);
+            return attacher.identify(netns);
         } catch (IOException e) {
             release(name);
             throw e;
@@ -429,7 +429,7 @@ public final class Containers {
 
     private void giveUp(Container container, IOException failure) {
         try {
-            plug.unplug(container);
+            attacher.detach(container);
             if (Container.isName(container.name()) && plan.release(container.name())) {
                 savePlan();
             }
@@ -461,7 +461,7 @@ public final class Containers {
             for (String name : names) {
                 Container container = attached.get(name);
                 if (container != null) {
-                    plug.unplug(container);
+                    attacher.detach(container);
                     attached.remove(name);
                     detached.add(container);
                     LOG.log(
@@ -497,7 +497,7 @@ public final class Containers {
     public void sweep(Collection<String> present, int mtu) throws IOException {
         List<String> gone = new ArrayList<>();
         for (Container container : attached.values()) {
-            if (!plug.isAlive(container)) {
+            if (!attacher.isAlive(container)) {
                 LOG.log(Level.INFO, "container is gone name={0}", container.name());
                 gone.add(container.name());
             }
@@ -506,12 +506,12 @@ public final class Containers {
         Set<String> links = Set.copyOf(present);
         for (Container container : attached.values()) {
             if (!links.contains(container.hostInterface())) {
-                replug(container, mtu);
+                reattach(container, mtu);
             }
         }
     }
 
-    private void replug(Container container, int mtu) {
+    private void reattach(Container container, int mtu) {
         try {
             plug(container, mtu);
             LOG.log(Level.INFO, "container reattached name={0}", container.name());
@@ -529,7 +529,7 @@ public final class Containers {
         List<Container> failed = new ArrayList<>();
         for (Container container : attached.values()) {
             try {
-                plug.resize(container, mtu);
+                attacher.resize(container, mtu);
             } catch (IOException _) {
                 // Its namespace is going away; the next sweep detaches it.
                 failed.add(container);

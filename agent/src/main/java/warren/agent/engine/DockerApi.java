@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 interface DockerApi {
     /// @param status of HTTP
     /// @param body missing where there is none
-    record Answer(int status, JsonNode body) {
+    record Response(int status, JsonNode body) {
         boolean isDone() {
             return status / 100 == 2;
         }
@@ -36,11 +36,11 @@ interface DockerApi {
 
     /// @param body JSON, or empty
     /// @return with those parts of Docker's answer that [DockerFields] names
-    Answer ask(String method, String path, String body) throws IOException;
+    Response ask(String method, String path, String body) throws IOException;
 
     /// The networks that a driver has made here.
     default List<JsonNode> networks(String driver) throws IOException {
-        Answer all = ask("GET", "/networks", "");
+        Response all = ask("GET", "/networks", "");
         if (!all.isDone()) {
             throw new IOException("cannot list Docker's networks: " + all.message());
         }

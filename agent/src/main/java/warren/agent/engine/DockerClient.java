@@ -69,12 +69,12 @@ final class DockerClient implements DockerApi {
     }
 
     @Override
-    public Answer ask(String method, String path, String body) throws IOException {
+    public Response ask(String method, String path, String body) throws IOException {
         UnixHttp http = connect();
         try (http) {
             UnixHttp.Response response =
                     http.send(method, path, body.getBytes(StandardCharsets.UTF_8));
-            return new Answer(response.status(), DockerFields.read(path, response.body()));
+            return new Response(response.status(), DockerFields.read(path, response.body()));
         } catch (IOException | JacksonException e) {
             throw failure(method + " " + path, e);
         }

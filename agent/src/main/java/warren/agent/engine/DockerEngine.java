@@ -104,7 +104,7 @@ public final class DockerEngine implements AutoCloseable {
                     networks.reconcile();
                     files.enableDocker(true);
                 });
-        tell(DockerWatch::dockerIsActive);
+        notifyWatch(DockerWatch::dockerIsActive);
         return description();
     }
 
@@ -123,7 +123,7 @@ public final class DockerEngine implements AutoCloseable {
 
     /// Reconciles the networks soon, if Docker is enabled and running. Does not block.
     public void wake() {
-        tell(DockerWatch::networksChanged);
+        notifyWatch(DockerWatch::networksChanged);
     }
 
     /// Reconciles the networks before it returns, if Docker is enabled.
@@ -172,7 +172,7 @@ public final class DockerEngine implements AutoCloseable {
                         .withCommand("warren docker enable"));
     }
 
-    private void tell(Consumer<DockerWatch> message) {
+    private void notifyWatch(Consumer<DockerWatch> message) {
         Watching now = watching;
         if (now != null) {
             message.accept(now.watch);
@@ -319,7 +319,7 @@ public final class DockerEngine implements AutoCloseable {
     public String answer(String method, byte[] request) {
         String answer = plugin.answer(method, request);
         if (method.equals("NetworkDriver.Join")) {
-            tell(DockerWatch::dockerIsActive);
+            notifyWatch(DockerWatch::dockerIsActive);
         }
         return answer;
     }

@@ -99,15 +99,15 @@ final class DockerInventory {
         if (inspecting.add(id)) {
             background.execute(
                     () -> {
-                        DockerApi.Answer answer = fetch(id);
+                        DockerApi.Response answer = fetch(id);
                         loop.execute(() -> inspected(id, answer));
                     });
         }
     }
 
-    private DockerApi.@Nullable Answer fetch(String id) {
+    private DockerApi.@Nullable Response fetch(String id) {
         try {
-            DockerApi.Answer answer = docker.ask("GET", "/containers/" + id + "/json", "");
+            DockerApi.Response answer = docker.ask("GET", "/containers/" + id + "/json", "");
             if (!answer.isDone() && answer.status() != 404) {
                 throw new IOException(answer.message());
             }
@@ -122,7 +122,7 @@ final class DockerInventory {
         }
     }
 
-    private void inspected(String id, DockerApi.@Nullable Answer answer) {
+    private void inspected(String id, DockerApi.@Nullable Response answer) {
         inspecting.remove(id);
         if (answer == null) {
             failed = true;

@@ -76,7 +76,7 @@ final class DockerNetworks {
     }
 
     private void reconcileDefault() throws IOException {
-        DockerApi.Answer present = network();
+        DockerApi.Response present = network();
         if (present.isDone() && !subnet(present).equals(cluster.network().toString())) {
             remove(NAME); // left over from another cluster
             present = network();
@@ -102,8 +102,8 @@ final class DockerNetworks {
     }
 
     /// What Docker says of the network; not done where there is none.
-    private DockerApi.Answer network() throws IOException {
-        DockerApi.Answer answer = docker.ask("GET", NETWORK, "");
+    private DockerApi.Response network() throws IOException {
+        DockerApi.Response answer = docker.ask("GET", NETWORK, "");
         if (!answer.isDone() && answer.status() != 404) {
             throw new IOException("cannot inspect the Docker network: " + answer.message());
         }
@@ -116,7 +116,7 @@ final class DockerNetworks {
         return answer;
     }
 
-    private static String subnet(DockerApi.Answer network) {
+    private static String subnet(DockerApi.Response network) {
         return network.body().at("/IPAM/Config/0/Subnet").stringValue("");
     }
 
@@ -126,7 +126,7 @@ final class DockerNetworks {
                 """
                 {"Name":"%1$s","CheckDuplicate":true,"Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
                         .formatted(NAME, cluster.network());
-        DockerApi.Answer made = docker.ask("POST", "/networks/create", request);
+        DockerApi.Response made = docker.ask("POST", "/networks/create", request);
         if (!made.isDone()) {
 
             throw new IOException("cannot create the Docker network: " + made.message());
@@ -153,7 +153,7 @@ final class DockerNetworks {
     }
 
     private void remove(String network) throws IOException {
-        DockerApi.Answer removed = docker.ask("DELETE", "/networks/" + network, "");
+        DockerApi.Response removed = docker.ask("DELETE", "/networks/" + network, "");
         if (!removed.isDone()) {
             throw kept(removed.message());
         }

@@ -362,7 +362,7 @@ final class DockerPlugin {
         if (sandbox != null) {
             sandbox.cancel();
         }
-        attachments.unplug(endpoint(request));
+        attachments.detachLink(endpoint(request));
         return "{}";
     }
 }

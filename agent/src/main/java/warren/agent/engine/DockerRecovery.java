@@ -27,11 +27,11 @@ final class DockerRecovery {
     private final Set<String> inherited;
 
     private boolean hasList;
-    private final Unlisted addresses = new Unlisted(TimeUnit.MINUTES.toNanos(1));
+    private final OrphanTimer addresses = new OrphanTimer(TimeUnit.MINUTES.toNanos(1));
 
     /// Docker asks for a link, then takes minutes to publish a thousand ports, and lists the
     /// container only after that.
-    private final Unlisted links = new Unlisted(TimeUnit.HOURS.toNanos(1));
+    private final OrphanTimer links = new OrphanTimer(TimeUnit.HOURS.toNanos(1));
 
     /// Must be created before the driver serves its first call.
     DockerRecovery(DockerApi docker, Attachments attachments, Executor background)
@@ -90,7 +90,7 @@ final class DockerRecovery {
             if (!isGivenUp(docker.ask("GET", path + "/json", "").body(), networks)) {
                 return;
             }
-            DockerApi.Answer started = docker.ask("POST", path + "/start", "");
+            DockerApi.Response started = docker.ask("POST", path + "/start", "");
             LOG.log(
                     started.isDone() ? Level.INFO : Level.WARNING,
                     "retried a failed container restart name={0} result={1}",

@@ -19,7 +19,7 @@ import warren.agent.reconcile.Attachments;
 
 /// The Docker loop's duty: follows events, publishes container names, and schedules resyncs.
 /// [#run] is confined to the loop; the other methods are thread-safe.
-final class DockerWatch implements Loop.Duty, Closeable {
+final class DockerWatch implements Loop.TimerHandler, Closeable {
     private static final Logger LOG = System.getLogger(DockerWatch.class.getName());
 
     /// Docker drops events for a subscriber that falls behind.
@@ -138,7 +138,7 @@ final class DockerWatch implements Loop.Duty, Closeable {
     }
 
     private void resync(long nowNanos) throws IOException {
-        DockerApi.Answer listed = docker.ask("GET", "/containers/json?all=true", "");
+        DockerApi.Response listed = docker.ask("GET", "/containers/json?all=true", "");
         if (!listed.isDone()) {
             throw new IOException("cannot list Docker's containers: " + listed.message());
         }

@@ -34,7 +34,7 @@ final class NamedDockerNetworks {
 
     /// The networks of all drivers.
     List<LocalNetwork> list() throws IOException {
-        DockerApi.Answer all = docker.ask("GET", "/networks", "");
+        DockerApi.Response all = docker.ask("GET", "/networks", "");
         if (!all.isDone()) {
             throw new IOException("cannot list Docker's networks: " + all.message());
         }
@@ -51,7 +51,7 @@ final class NamedDockerNetworks {
         for (LocalNetwork local : list()) {
             boolean isWanted = wanted.stream().anyMatch(local::matches);
             if (!isWanted && local.managed() && table.get(local.name()) != null) {
-                DockerApi.Answer removed = docker.ask("DELETE", "/networks/" + local.id(), "");
+                DockerApi.Response removed = docker.ask("DELETE", "/networks/" + local.id(), "");
                 if (removed.isDone() || removed.status() == 404) {
                     continue;
                 }
@@ -108,7 +108,7 @@ final class NamedDockerNetworks {
         request.putObject("Labels").put(LocalNetwork.LABEL, "true");
         ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
         ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
-        DockerApi.Answer created = docker.ask("POST", "/networks/create", request.toString());
+        DockerApi.Response created = docker.ask("POST", "/networks/create", request.toString());
         return created.isDone()
                 ? null
                 : ProblemCode.DOCKER_NETWORK_FAILED.of(

@@ -57,19 +57,19 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                             ProblemCode.FIREWALL_DROPS_TUNNEL,
                             own + "arrive at UDP " + port,
                             open,
-                            Allowance.inbound(port));
+                            AcceptRule.inbound(port));
             case TUNNEL_OUT ->
                     finding(
                             ProblemCode.FIREWALL_DROPS_TUNNEL,
                             own + "leave from UDP " + port,
                             open,
-                            Allowance.outboundFrom(port));
+                            AcceptRule.outboundFrom(port));
             case AGENT ->
                     finding(
                             ProblemCode.FIREWALL_DROPS_GOSSIP,
                             own + "other nodes' agents send through the tunnel",
                             "allow traffic from " + rules.nodes(),
-                            Allowance.agents(rules.nodes()));
+                            AcceptRule.agents(rules.nodes()));
             case FORWARD4 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv4 packets");
             case FORWARD6 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv6 packets");
             case ESTABLISHED4 ->
@@ -78,24 +78,24 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
             case ESTABLISHED6 ->
                     forwarding(
                             ProblemCode.FIREWALL_DROPS_ESTABLISHED, "established IPv6 connections");
-            case VXLAN_IN -> vxlan("inbound", Allowance.inbound(VxlanDevice.PORT));
-            case VXLAN_OUT -> vxlan("outbound", Allowance.outboundTo(VxlanDevice.PORT));
+            case VXLAN_IN -> vxlan("inbound", AcceptRule.inbound(VxlanDevice.PORT));
+            case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
             case DNS ->
                     finding(
                             ProblemCode.FIREWALL_DROPS_DNS,
                             "firewall drops DNS queries from containers",
                             "allow UDP and TCP port 53 to " + NodeNetwork.GATEWAY_IPV4,
-                            Allowance.dns(prefixes()));
+                            AcceptRule.dns(prefixes()));
             case NEIGHBOUR_DISCOVERY ->
                     finding(
                             ProblemCode.FIREWALL_DROPS_NDP,
                             "firewall drops neighbour discovery, so IPv6 to and from its containers fails",
                             "allow ICMPv6 from the interfaces " + NodeNetwork.CONTAINER_LINKS + "*",
-                            Allowance.neighbourDiscovery());
+                            AcceptRule.neighbourDiscovery());
         };
     }
 
-    private Finding vxlan(String direction, Allowance wanted) {
+    private Finding vxlan(String direction, AcceptRule wanted) {
         return finding(
                 ProblemCode.VXLAN_BLOCKED,
                 "firewall drops "
@@ -115,14 +115,14 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                         + prefixes().stream()
                                 .map(IpPrefix::toString)
                                 .collect(Collectors.joining(", ")),
-                Allowance.forwarding(prefixes()));
+                AcceptRule.forwarding(prefixes()));
     }
 
     private List<IpPrefix> prefixes() {
         return Stream.concat(rules.overlay().stream(), Stream.of(rules.nodes())).toList();
     }
 
-    private Finding finding(ProblemCode code, String cause, String remedy, Allowance wanted) {
+    private Finding finding(ProblemCode code, String cause, String remedy, AcceptRule wanted) {
         String chains =
                 firewalls.suspects(wanted).stream()
                         .map(FirewallCommands::name)

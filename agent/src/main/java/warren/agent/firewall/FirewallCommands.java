@@ -18,7 +18,7 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
     private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][\\w./-]*");
 
     /// Other programs' base chains that see the traffic.
-    List<NftChain> suspects(Allowance wanted) {
+    List<NftChain> suspects(AcceptRule wanted) {
         List<NftChain> all =
                 chains.stream()
                         .filter(chain -> wanted.hook().equals(chain.filterHook()))
@@ -38,7 +38,7 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
     }
 
     /// Empty if no command is known.
-    String command(Allowance wanted) {
+    String command(AcceptRule wanted) {
         Stream<String> inLegacy =
                 legacy.stream()
                         .filter(_ -> !wanted.hook().equals("forward"))
@@ -55,14 +55,14 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
     }
 
     /// Whether the command changes only firewalld's default zone.
-    boolean usesDefaultZone(Allowance wanted) {
+    boolean usesDefaultZone(AcceptRule wanted) {
         String options = wanted.firewalld();
         return options != null
                 && !options.startsWith("--zone=")
                 && suspects(wanted).stream().anyMatch(chain -> chain.table().equals("firewalld"));
     }
 
-    private Stream<String> commands(Allowance wanted, NftChain chain) {
+    private Stream<String> commands(AcceptRule wanted, NftChain chain) {
         if (chain.table().equals("firewalld")) {
             return Stream.ofNullable(wanted.firewalld())
                     .map(
@@ -84,7 +84,7 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
                         .collect(Collectors.joining("; ", "nft '", "'")));
     }
 
-    private String iptables(Allowance wanted, NftChain chain, Allowance.Match match) {
+    private String iptables(AcceptRule wanted, NftChain chain, AcceptRule.Match match) {
         String program = chain.family() + (legacy.isEmpty() ? "tables" : "tables-nft");
         if (!chain.table().equals("filter")) {
             return insert(program + " -t " + chain.table(), wanted, match);
@@ -101,12 +101,12 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
         return "ufw " + rule.replaceFirst("allow", "prepend allow") + " && ufw " + rule;
     }
 
-    private static String insert(String program, Allowance wanted, Allowance.Match match) {
+    private static String insert(String program, AcceptRule wanted, AcceptRule.Match match) {
         return "%s -I %s %s -j ACCEPT"
                 .formatted(program, wanted.hook().toUpperCase(Locale.ROOT), match.iptables());
     }
 
-    private static Stream<Allowance.Match> matches(Allowance wanted, String family) {
+    private static Stream<AcceptRule.Match> matches(AcceptRule wanted, String family) {
         return wanted.matches().stream().filter(match -> match.appliesTo(family));
     }
 

@@ -33,7 +33,7 @@ public final class HostFirewall {
     }
 
     /// To be called where somebody may have changed nftables since the last look.
-    public void doubt() {
+    public void invalidate() {
         rules = null;
     }
 
@@ -52,7 +52,7 @@ public final class HostFirewall {
 
     /// Whether the rules hold in legacy iptables, whose changes nobody is told of: a process of a
     /// few milliseconds where the host has such tables, else nothing.
-    public boolean standsInLegacy() {
+    public boolean isInstalledInLegacy() {
         try {
             for (Iptables each : Iptables.legacy()) {
                 if (rules == null || !each.holds(rules)) {

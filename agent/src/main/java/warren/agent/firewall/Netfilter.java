@@ -22,8 +22,8 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public Set<NftFeature> tryOut() throws IOException {
-        return table.tryOut();
+    public Set<NftFeature> checkSupport() throws IOException {
+        return table.checkSupport();
     }
 
     @Override
@@ -37,16 +37,16 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public void guard(NftRuleset wanted) throws IOException {
+    public void applyRuleset(NftRuleset wanted) throws IOException {
         if (table.set(wanted)) {
-            firewall.doubt();
+            firewall.invalidate();
         }
         monitor.watch(wanted, table.generation());
         nodeRules = HostFirewall.nodeRules(wanted.nodes());
     }
 
     @Override
-    public boolean isGuarded() {
+    public boolean isRulesetLoaded() {
         return table.isIntact();
     }
 
@@ -58,7 +58,7 @@ public final class Netfilter implements PacketFilter {
     @Override
     public boolean isOpen() {
         monitor.sampleIfDue(System.nanoTime());
-        return firewall.standsInLegacy();
+        return firewall.isInstalledInLegacy();
     }
 
     @Override

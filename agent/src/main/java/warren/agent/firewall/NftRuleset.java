@@ -24,7 +24,7 @@ public record NftRuleset(
         String tunnel,
         List<IpPrefix> overlay,
         IpPrefix nodes,
-        List<Pin> containers,
+        List<SourceFilter> containers,
         List<String> borrowed,
         Ports ports,
         List<VxlanSender> vxlanSenders,
@@ -73,8 +73,8 @@ public record NftRuleset(
     ///
     /// @param link the host's end of its veth pair, which need not exist yet
     /// @param addresses empty if it may send nothing
-    public record Pin(String link, List<IpAddress> addresses) {
-        public Pin {
+    public record SourceFilter(String link, List<IpAddress> addresses) {
+        public SourceFilter {
             addresses = List.copyOf(addresses);
         }
     }
@@ -153,7 +153,9 @@ public record NftRuleset(
                                 .map(it -> it.address + " " + it.prefixes)
                                 .sorted()
                                 .toList());
-        containers.forEach(pin -> all.add("container " + pin.link + " " + pin.addresses));
+        containers.forEach(
+                sourceFilter ->
+                        all.add("container " + sourceFilter.link + " " + sourceFilter.addresses));
         borrowed.forEach(link -> all.add("borrowed " + link));
         isolation.here.forEach(network -> all.add("isolated " + network));
         return all;

@@ -16,7 +16,7 @@ import warren.net.IpPrefix;
 
 /// Keeps the table `inet warren` loaded. It runs `nft` only when the rules change or another
 /// program changes anything in nftables; the reload also resets the [CounterPair]s. Confined to the
-/// reconcile loop, except for [#tryOut], [#missing] and [#rejection].
+/// reconcile loop, except for [#checkSupport], [#missing] and [#rejection].
 final class NftTable implements AutoCloseable {
     private static final Logger LOG = System.getLogger(NftTable.class.getName());
 
@@ -26,7 +26,9 @@ final class NftTable implements AutoCloseable {
                     "wg0",
                     List.of(IpPrefix.parse("10.100.0.0/16"), IpPrefix.parse("fd00:1::/48")),
                     IpPrefix.parse("fd00:2::/48"),
-                    List.of(new NftRuleset.Pin("wr0", List.of(IpAddress.parse("10.100.0.2")))),
+                    List.of(
+                            new NftRuleset.SourceFilter(
+                                    "wr0", List.of(IpAddress.parse("10.100.0.2")))),
                     List.of("eth0"),
                     new NftRuleset.Ports(1, 2, 3),
                     List.of(),
@@ -147,7 +149,7 @@ final class NftTable implements AutoCloseable {
     /// Checks that this machine accepts the ruleset, and changes nothing.
     ///
     /// @return the optional features that it lacks
-    Set<NftFeature> tryOut() throws IOException {
+    Set<NftFeature> checkSupport() throws IOException {
         try {
             Set<NftFeature> lacking = NftFeature.findMissing(nft);
             nft.check(SAMPLE.text(lacking));

@@ -16,21 +16,21 @@ public interface PacketFilter extends AutoCloseable {
     /// @return the optional features that its kernel lacks
     /// @throws IOException with what to do where it cannot
     @CanIgnoreReturnValue
-    Set<NftFeature> tryOut() throws IOException;
+    Set<NftFeature> checkSupport() throws IOException;
 
     /// The optional features that the loaded rules do without. Called on any thread.
     Set<NftFeature> missing();
 
-    /// Why [#guard] kept the previous rules, which are still safe; null if it did not.
+    /// Why [#applyRuleset] kept the previous rules, which are still safe; null if it did not.
     @Nullable String rejection();
 
     /// Makes the guard hold. Returns at once where it does.
     ///
-    /// @throws IOException with what to do; the guard before may hold still: see [#isGuarded]
-    void guard(NftRuleset wanted) throws IOException;
+    /// @throws IOException with what to do; the guard before may hold still: see [#isRulesetLoaded]
+    void applyRuleset(NftRuleset wanted) throws IOException;
 
     /// Whether the guard set last is in place, and nobody has changed any filter since.
-    boolean isGuarded();
+    boolean isRulesetLoaded();
 
     /// Has the host's own filters accept what is forwarded for the overlay network.
     ///

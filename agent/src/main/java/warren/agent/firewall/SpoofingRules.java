@@ -98,18 +98,21 @@ final class SpoofingRules {
                 """
                         .formatted(countAgents ? CounterPair.agentBeforeRouting() : ""));
         if (!rules.containers().isEmpty()) {
-            List<String> links = rules.containers().stream().map(NftRuleset.Pin::link).toList();
+            List<String> links =
+                    rules.containers().stream().map(NftRuleset.SourceFilter::link).toList();
             inside.addAll(links);
             script.set("wr_links", "typeof iifname", links.stream().map(NftScript::quote));
             script.add(Hook.PREROUTING, "iifname @wr_links goto wr_from_container");
             script.set(
                     "wr_pins4",
                     "type ifname . ipv4_addr",
-                    rules.containers().stream().flatMap(pin -> elements(pin, true)));
+                    rules.containers().stream()
+                            .flatMap(sourceFilter -> elements(sourceFilter, true)));
             script.set(
                     "wr_pins6",
                     "type ifname . ipv6_addr",
-                    rules.containers().stream().flatMap(pin -> elements(pin, false)));
+                    rules.containers().stream()
+                            .flatMap(sourceFilter -> elements(sourceFilter, false)));
             script.add("wr_from_container", FROM_CONTAINER);
         }
         ShortcutRules.addPrerouting(script);
@@ -126,9 +129,9 @@ final class SpoofingRules {
         script.add("wr_underlay", UNDERLAY);
     }
 
-    private static Stream<String> elements(NftRuleset.Pin pin, boolean ipv4) {
-        return pin.addresses().stream()
+    private static Stream<String> elements(NftRuleset.SourceFilter sourceFilter, boolean ipv4) {
+        return sourceFilter.addresses().stream()
                 .filter(address -> address.isV4() == ipv4)
-                .map(address -> NftScript.quote(pin.link()) + " . " + address);
+                .map(address -> NftScript.quote(sourceFilter.link()) + " . " + address);
     }
 }

@@ -37,7 +37,7 @@ public record Assessment(
         for (PeerEvidence peer : tested) {
             new PeerCause(peer, own, count.connected() > 0)
                     .find()
-                    .ifPresent(cause -> causes.put(peer.suspect().member().id(), cause));
+                    .ifPresent(cause -> causes.put(peer.silentPeer().member().id(), cause));
         }
         int connected =
                 count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
@@ -79,7 +79,7 @@ public record Assessment(
 
     private static List<Finding> summarise(
             List<Finding> found, Connections connections, List<PeerEvidence> tested) {
-        List<Suspect> silent = connections.silent();
+        List<SilentPeer> silent = connections.silent();
         if (found.size() > 1
                 && silent.size() == connections.count().total()
                 && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)

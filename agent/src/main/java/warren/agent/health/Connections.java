@@ -17,7 +17,7 @@ import warren.control.PeerCount;
 ///
 /// @param silent the peers that do not answer, the longest silent first. They count as neither
 /// connected nor idle
-record Connections(PeerCount count, List<Suspect> silent) {
+record Connections(PeerCount count, List<SilentPeer> silent) {
     /// @param unanswered since when peers have not answered gossip pings, on the clock of
     /// `nowNanos`
     static Connections of(
@@ -26,7 +26,7 @@ record Connections(PeerCount count, List<Suspect> silent) {
             Map<NodeId, Long> unanswered,
             Instant now,
             long nowNanos) {
-        List<Suspect> silent = new ArrayList<>();
+        List<SilentPeer> silent = new ArrayList<>();
         int connected = 0;
         for (Member member : members) {
             PeerWatch.Contact contact = contacts.get(member.id());
@@ -39,12 +39,12 @@ record Connections(PeerCount count, List<Suspect> silent) {
                 since = earlier(since, now.minusNanos(nowNanos - member.stateSinceNanos()));
             }
             if (since != null) {
-                silent.add(new Suspect(member, since));
+                silent.add(new SilentPeer(member, since));
             } else if (contact != null && contact.isConnected(now)) {
                 connected++;
             }
         }
-        silent.sort(Comparator.comparing(Suspect::since));
+        silent.sort(Comparator.comparing(SilentPeer::since));
         return new Connections(
                 new PeerCount(
                         members.size(), connected, members.size() - connected - silent.size()),
@@ -53,15 +53,15 @@ record Connections(PeerCount count, List<Suspect> silent) {
 
     /// Dates no silence from before the peer's last answer.
     Connections after(Map<NodeId, Instant> answered) {
-        List<Suspect> dated = new ArrayList<>();
-        for (Suspect each : silent) {
+        List<SilentPeer> dated = new ArrayList<>();
+        for (SilentPeer each : silent) {
             Instant last = answered.get(each.member().id());
             dated.add(
                     last != null && last.isAfter(each.since())
-                            ? new Suspect(each.member(), last)
+                            ? new SilentPeer(each.member(), last)
                             : each);
         }
-        dated.sort(Comparator.comparing(Suspect::since));
+        dated.sort(Comparator.comparing(SilentPeer::since));
         return new Connections(count, dated);
     }
 

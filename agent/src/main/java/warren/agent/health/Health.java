@@ -41,7 +41,7 @@ public final class Health {
     private final Supplier<Map<NodeId, PeerWatch.Contact>> contacts;
     private final Predicate<NodeId> isRelayed;
     private final Supplier<List<CheckResult>> local;
-    private final Function<List<Suspect>, List<PeerEvidence>> tester;
+    private final Function<List<SilentPeer>, List<PeerEvidence>> tester;
     private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
 
     /// When silent peers last passed a test. Gossip takes seconds to notice a recovery, and would
@@ -57,7 +57,7 @@ public final class Health {
             Supplier<Map<NodeId, PeerWatch.Contact>> contacts,
             Predicate<NodeId> isRelayed,
             Supplier<List<CheckResult>> local,
-            Function<List<Suspect>, List<PeerEvidence>> tester) {
+            Function<List<SilentPeer>, List<PeerEvidence>> tester) {
         this.host = host;
         this.gossip = gossip;
         this.contacts = contacts;
@@ -80,11 +80,11 @@ public final class Health {
     /// result counts as unreachable.
     public Assessment assessWithoutWaiting() {
         Connections connections = connections();
-        List<Suspect> named = select(connections);
+        List<SilentPeer> named = select(connections);
         List<PeerEvidence> known = new ArrayList<>();
-        for (Suspect suspect : named) {
-            PeerEvidence last = results.get(suspect.member().id());
-            if (last != null && !last.tested().isBefore(suspect.since())) {
+        for (SilentPeer silentPeer : named) {
+            PeerEvidence last = results.get(silentPeer.member().id());
+            if (last != null && !last.tested().isBefore(silentPeer.since())) {
                 known.add(last);
             }
         }
@@ -96,7 +96,7 @@ public final class Health {
         return Assessment.of(local.get(), connections, known, relayed(connections));
     }
 
-    private void refresh(List<Suspect> named) {
+    private void refresh(List<SilentPeer> named) {
         try {
             test(named, this::isRecent);
         } finally {
@@ -111,26 +111,26 @@ public final class Health {
     }
 
     /// Selects the peers to test, and discards the results of all others.
-    private List<Suspect> select(Connections connections) {
-        List<Suspect> named = connections.silent().reversed().stream().limit(TESTED).toList();
+    private List<SilentPeer> select(Connections connections) {
+        List<SilentPeer> named = connections.silent().reversed().stream().limit(TESTED).toList();
         results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
         answered.keySet().retainAll(results.keySet());
         return named;
     }
 
-    private List<PeerEvidence> test(List<Suspect> named, Predicate<PeerEvidence> reusable) {
+    private List<PeerEvidence> test(List<SilentPeer> named, Predicate<PeerEvidence> reusable) {
         List<PeerEvidence> tested = new ArrayList<>();
-        List<Suspect> untested = new ArrayList<>();
-        for (Suspect suspect : named) {
-            PeerEvidence known = results.get(suspect.member().id());
+        List<SilentPeer> untested = new ArrayList<>();
+        for (SilentPeer silentPeer : named) {
+            PeerEvidence known = results.get(silentPeer.member().id());
             if (known != null && reusable.test(known)) {
                 tested.add(known);
             } else {
-                untested.add(suspect);
+                untested.add(silentPeer);
             }
         }
         for (PeerEvidence fresh : tester.apply(untested)) {
-            results.put(fresh.suspect().member().id(), fresh);
+            results.put(fresh.silentPeer().member().id(), fresh);
             noteAnswer(fresh);
             tested.add(fresh);
         }
@@ -140,7 +140,7 @@ public final class Health {
 
     private void noteAnswer(PeerEvidence peer) {
         if (peer.has(PeerEvidence.Fact.AGENT_REPLY)) {
-            answered.put(peer.suspect().member().id(), peer.tested());
+            answered.put(peer.silentPeer().member().id(), peer.tested());
         }
     }
 
@@ -148,7 +148,7 @@ public final class Health {
     /// reuse that test.
     public Assessment assessWith(@Nullable PeerEvidence peer) {
         if (peer != null) {
-            results.replace(peer.suspect().member().id(), peer);
+            results.replace(peer.silentPeer().member().id(), peer);
             noteAnswer(peer);
         }
         Connections connections = connections();
@@ -177,11 +177,11 @@ public final class Health {
         return connections().silent().stream().map(each -> each.member().id()).toList();
     }
 
-    public Suspect suspect(Member peer) {
+    public SilentPeer silentPeer(Member peer) {
         return connections().silent().stream()
                 .filter(each -> each.member().id().equals(peer.id()))
                 .findFirst()
-                .orElse(new Suspect(peer, host.instant()));
+                .orElse(new SilentPeer(peer, host.instant()));
     }
 
     private long ageMillis(PeerEvidence known) {
@@ -189,7 +189,7 @@ public final class Health {
     }
 
     private boolean isRecent(PeerEvidence known) {
-        long silentMillis = Duration.between(known.suspect().since(), known.tested()).toMillis();
+        long silentMillis = Duration.between(known.silentPeer().since(), known.tested()).toMillis();
         return ageMillis(known) < Math.clamp(silentMillis / 10, MIN_REUSE_MILLIS, MAX_REUSE_MILLIS);
     }
 

@@ -14,7 +14,7 @@ public final class NftablesCheck {
 
     public static void run(PacketFilter filter, DoctorReport report) {
         try {
-            Set<NftFeature> missing = filter.tryOut();
+            Set<NftFeature> missing = filter.checkSupport();
             report.add(CheckResult.of("nftables", "the kernel and `nft` accept the ruleset", null));
             missing.forEach(
                     feature ->

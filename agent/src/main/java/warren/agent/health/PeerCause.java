@@ -253,11 +253,11 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
         return name()
                 + (silentFor().toSeconds() < RECENT_SECONDS
                         ? " has not answered"
-                        : " has not answered since " + TIME.format(peer.suspect().since()));
+                        : " has not answered since " + TIME.format(peer.silentPeer().since()));
     }
 
     private Duration silentFor() {
-        return Duration.between(peer.suspect().since(), peer.tested());
+        return Duration.between(peer.silentPeer().since(), peer.tested());
     }
 
     private String name() {
@@ -267,6 +267,6 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private MemberState state() {
-        return peer.suspect().member().state();
+        return peer.silentPeer().member().state();
     }
 }

@@ -21,7 +21,7 @@ import warren.control.PathSide;
 /// @param remote what its agent reports, asked directly or through another member; null if it could
 /// not be asked
 public record PeerEvidence(
-        Suspect suspect,
+        SilentPeer silentPeer,
         Instant tested,
         String handle,
         int port,
@@ -73,7 +73,7 @@ public record PeerEvidence(
     }
 
     public String name() {
-        return suspect.member().record().name();
+        return silentPeer.member().record().name();
     }
 
     /// The problems that the peer reports about itself.

@@ -10,7 +10,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import warren.agent.container.Plug;
+import warren.agent.container.Attacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
@@ -39,14 +39,14 @@ public interface Host extends InstantSource {
     void start(String name, Runnable work);
 
     /// Creates a loop. The caller starts it.
-    Loop loop(String name, Loop.Duty duty);
+    Loop loop(String name, Loop.TimerHandler timerHandler);
 
     /// A cryptographically strong source.
     RandomGenerator random();
 
     /// Verifies records. Simulated hosts share one judge, so that each record is verified only
     /// once.
-    default RecordJudge judge(ClusterId cluster) {
+    default RecordJudge recordVerifier(ClusterId cluster) {
         return new RecordJudge(cluster);
     }
 
@@ -65,7 +65,7 @@ public interface Host extends InstantSource {
 
     PacketFilter openFilter(Path runDirectory);
 
-    Plug openPlug() throws IOException;
+    Attacher openAttacher() throws IOException;
 
     /// Calls `changed` after each change of links, addresses, routes or forwarding, on any thread.
     Closeable watch(Runnable changed) throws IOException;
@@ -78,13 +78,13 @@ public interface Host extends InstantSource {
             throws IOException;
 
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
-    boolean isAnswering(IpAddress address, Duration patience);
+    boolean isAnswering(IpAddress address, Duration timeout);
 
     /// Runs a test on a thread inside a container's network namespace; false if that is gone.
     boolean testInside(Path netns, BooleanSupplier test);
 
     /// Sends a datagram that begins a new exchange, so that firewalls on the way judge it anew.
-    void sendStray(IpAddress address);
+    void sendNewFlow(IpAddress address);
 
     /// Opens a UDP socket for path probes on all addresses, and starts to receive.
     ProbeSocket openProbes(ProbeSocket.Receiver receiver) throws IOException;
@@ -104,7 +104,7 @@ public interface Host extends InstantSource {
     JoinConnection dial(InetAddress address, int port) throws IOException;
 
     /// Accepts join exchanges on every address of the host, IPv4 and IPv6.
-    Closeable listen(int port, JoinDoor door) throws IOException;
+    Closeable listen(int port, JoinHandler handler) throws IOException;
 
     /// Prepares to answer DNS queries, on the host and inside containers.
     DnsListeners openDns(DnsHandler handler) throws IOException;

@@ -30,15 +30,16 @@ import warren.net.IpAddress;
 /// The member's side of the join exchange. It listens on the underlay and serves each connection on
 /// its own virtual thread, with limits on number, rate and time.
 ///
-/// Anybody may connect. A connection counts among the [Strangers] until it has proved that it holds
-/// the current secret. Only then does it count against [#MAX_NEWCOMERS] and the rate limit, so
+/// Anybody may connect. A connection counts among the [PendingConnections] until it has proved that
+/// it holds
+/// the current secret. Only then does it count against [#MAX_JOINERS] and the rate limit, so
 /// strangers cannot use these up.
 final class JoinListener implements Closeable {
     private static final Logger LOG = System.getLogger(JoinListener.class.getName());
 
     /// How many newcomers are admitted at the same time. Each may hold a message of 16 KB. If a
     /// thousand nodes start at once, the refused ones try again with jitter.
-    private static final int MAX_NEWCOMERS = 64;
+    private static final int MAX_JOINERS = 64;
 
     private static final int BACKLOG = 128;
 
@@ -56,10 +57,10 @@ final class JoinListener implements Closeable {
     private static final int CHUNK = 2 << 10;
 
     private final ServerSocket server;
-    private final JoinDoor door;
+    private final JoinHandler handler;
     private final JoinLimiter limiter = new JoinLimiter();
-    private final Strangers strangers = new Strangers();
-    private final Semaphore free = new Semaphore(MAX_NEWCOMERS);
+    private final PendingConnections pending = new PendingConnections();
+    private final Semaphore free = new Semaphore(MAX_JOINERS);
 
     /// The deadline of each connection. Reads have a timeout of their own. A write to a client that
     /// does not read has none, so another thread closes such a connection.
@@ -67,14 +68,14 @@ final class JoinListener implements Closeable {
 
     private final AtomicLong nextLineNanos = new AtomicLong(System.nanoTime());
 
-    private JoinListener(ServerSocket server, JoinDoor door) {
+    private JoinListener(ServerSocket server, JoinHandler handler) {
         this.server = server;
-        this.door = door;
+        this.handler = handler;
     }
 
-    static JoinListener start(int port, JoinDoor door) throws IOException {
+    static JoinListener start(int port, JoinHandler handler) throws IOException {
         ServerSocket server = bind(port);
-        JoinListener joins = new JoinListener(server, door);
+        JoinListener joins = new JoinListener(server, handler);
         Thread.ofVirtual().name("join-accept").start(joins::accept);
         Thread.ofVirtual().name("join-reap").start(joins::reap);
         return joins;
@@ -151,7 +152,7 @@ final class JoinListener implements Closeable {
 
     private void take(Socket socket) {
         IpAddress source = IpAddress.of(socket.getInetAddress());
-        Socket oldest = strangers.enter(socket, JoinLimiter.source(source));
+        Socket oldest = pending.add(socket, JoinLimiter.source(source));
         if (oldest != null) {
             close(oldest);
         }
@@ -163,13 +164,13 @@ final class JoinListener implements Closeable {
 
     private void serve(Socket socket, IpAddress source, long deadlineNanos) {
         try (socket;
-                JoinResponder responder = door.responder()) {
+                JoinResponder responder = handler.responder()) {
             responder.limit(newest -> limiter.hear(source, newest, System.nanoTime()));
             new Exchange(socket, responder, source, deadlineNanos).run();
         } catch (IOException | UncheckedIOException e) {
             logFailure(source, e.getMessage());
         } finally {
-            strangers.leave(socket);
+            pending.remove(socket);
             connections.remove(socket);
         }
     }
@@ -241,13 +242,13 @@ final class JoinListener implements Closeable {
         /// Moves the connection from the strangers to the newcomers, and admits the node. The place
         /// is free again once everything is written.
         private void admit(JoinStep.Install wanted) throws IOException {
-            if (!strangers.leave(socket)
+            if (!pending.remove(socket)
                     || !limiter.admit(System.nanoTime())
                     || !free.tryAcquire()) {
                 throw new IOException("too many joins at once");
             }
             try {
-                door.install(wanted, source);
+                handler.install(wanted, source);
                 follow(responder.installed());
             } finally {
                 free.release();

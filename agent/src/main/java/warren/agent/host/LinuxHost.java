@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.Plug;
-import warren.agent.container.VethPlug;
+import warren.agent.container.Attacher;
+import warren.agent.container.VethAttacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.dns.HostResolvers;
@@ -82,8 +82,8 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Loop loop(String name, Loop.Duty duty) {
-        return new ThreadLoop(name, duty);
+    public Loop loop(String name, Loop.TimerHandler timerHandler) {
+        return new ThreadLoop(name, timerHandler);
     }
 
     @Override
@@ -107,8 +107,8 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Plug openPlug() throws IOException {
-        return VethPlug.open();
+    public Attacher openAttacher() throws IOException {
+        return VethAttacher.open();
     }
 
     @Override
@@ -159,9 +159,9 @@ public final class LinuxHost implements Host {
 
     /// The JDK sends ICMP echo requests where it may open raw sockets, as root.
     @Override
-    public boolean isAnswering(IpAddress address, Duration patience) {
+    public boolean isAnswering(IpAddress address, Duration timeout) {
         try {
-            return address.toInetAddress().isReachable((int) patience.toMillis());
+            return address.toInetAddress().isReachable((int) timeout.toMillis());
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "not pinged to={0} reason={1}", address, e.getMessage());
             return false;
@@ -179,7 +179,7 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public void sendStray(IpAddress address) {
+    public void sendNewFlow(IpAddress address) {
         InetSocketAddress to = new InetSocketAddress(address.toInetAddress(), TRACEROUTE_PORT);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[1], 1, to));
@@ -228,8 +228,8 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Closeable listen(int port, JoinDoor door) throws IOException {
-        return JoinListener.start(port, door);
+    public Closeable listen(int port, JoinHandler handler) throws IOException {
+        return JoinListener.start(port, handler);
     }
 
     @Override

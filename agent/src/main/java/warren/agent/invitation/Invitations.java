@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.api.InvitationApi;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
+import warren.agent.member.Keyring;
 import warren.agent.member.Rejoiner;
-import warren.agent.member.Standing;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.Invitation;
@@ -78,7 +78,7 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
         long now = host.instant().getEpochSecond();
         IssuedInvitation entry =
                 new IssuedInvitation(
-                        id, now, now + ttl, uses, evictionHash(gossip.standing()), List.of(), null);
+                        id, now, now + ttl, uses, evictionHash(gossip.keyring()), List.of(), null);
         table.add(entry);
         String expires = entry.status().expires();
         LOG.log(
@@ -137,14 +137,14 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
     /// Records expiries as they happen, so that setting the clock back cannot undo them.
     public synchronized void poll() {
         if (!table.entries().isEmpty()) {
-            table.refresh(evictionHash(gossip.standing()));
+            table.refresh(evictionHash(gossip.keyring()));
         }
     }
 
     @Override
     public synchronized Redemption redeem(InvitationId id, NodeId holder) {
         // One snapshot, so that the secret is never newer than the evictions checked.
-        Standing keys = gossip.standing();
+        Keyring keys = gossip.keyring();
         table.refresh(evictionHash(keys));
         IssuedInvitation entry = table.find(id);
         if (entry == null) {
@@ -172,7 +172,7 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
         return new Redemption.Granted(keys.newest().secret());
     }
 
-    private static long evictionHash(Standing keys) {
+    private static long evictionHash(Keyring keys) {
         WireWriter ids = new WireWriter();
         keys.evictions().stream().map(Eviction::evicted).sorted().forEach(ids::put);
         return new WireReader(LabelledHash.of(Long.BYTES, "warren evicted nodes", ids.toBytes()))

@@ -75,17 +75,17 @@ public final class Forwarding {
     /// Links that forward IPv4 for Warren's sake alone, or will: between them and others nothing
     /// may pass that did not before. None on a host that was told to be a router, by Docker or its
     /// administrator.
-    public static List<String> borrowed(Snapshot actual, Kernel kernel) throws IOException {
+    public static List<String> enabledByWarren(Snapshot actual, Kernel kernel) throws IOException {
         Forwarding plan = new Forwarding(actual, kernel);
-        List<String> borrowed = new ArrayList<>();
+        List<String> enabledByWarren = new ArrayList<>();
         if (!plan.isRouter()) {
             for (String link : plan.uplinks) {
                 if (plan.isOurs(link) || plan.is(LinkSetting.IPV4_FORWARDING, link, 0)) {
-                    borrowed.add(link);
+                    enabledByWarren.add(link);
                 }
             }
         }
-        return borrowed;
+        return enabledByWarren;
     }
 
     /// `all` is `net.ipv4.ip_forward`.

@@ -27,19 +27,19 @@ import warren.net.IpPrefix;
 public final class KernelPlan {
     private static final int STRICT_RP_FILTER = 1;
 
-    private final Wish wish;
+    private final DesiredState desired;
     private final Snapshot actual;
     private final List<Change> changes = new ArrayList<>();
 
-    private KernelPlan(Wish wish, Snapshot actual) {
-        this.wish = wish;
+    private KernelPlan(DesiredState desired, Snapshot actual) {
+        this.desired = desired;
         this.actual = actual;
     }
 
     /// @param kernel only asked for settings
-    public static List<Change> changes(Wish wish, Snapshot actual, Kernel kernel)
+    public static List<Change> changes(DesiredState desired, Snapshot actual, Kernel kernel)
             throws IOException {
-        KernelPlan plan = new KernelPlan(wish, actual);
+        KernelPlan plan = new KernelPlan(desired, actual);
         plan.settings(kernel);
         plan.links();
         plan.addresses();
@@ -60,7 +60,7 @@ public final class KernelPlan {
     }
 
     private void settings(Kernel kernel) throws IOException {
-        for (Wish.Setting setting : wish.settings()) {
+        for (DesiredState.Setting setting : desired.settings()) {
             Integer value = kernel.setting(setting.setting(), setting.link());
             if (value != null
                     && value != setting.value()
@@ -72,8 +72,8 @@ public final class KernelPlan {
 
     /// Only a strict reverse path filter is changed. Turning one on would cost a route lookup per
     /// packet. The kernel uses the larger of the link's value and that of `all`.
-    private static boolean isFilterAlreadyLenient(Wish.Setting setting, int value, Kernel kernel)
-            throws IOException {
+    private static boolean isFilterAlreadyLenient(
+            DesiredState.Setting setting, int value, Kernel kernel) throws IOException {
         if (setting.setting() != LinkSetting.IPV4_RP_FILTER) {
             return false;
         }
@@ -82,14 +82,14 @@ public final class KernelPlan {
     }
 
     private void links() {
-        for (Wish.LinkWish wished : wish.links()) {
-            Link link = actual.link(wished.link());
+        for (DesiredState.DesiredLink desired : desired.links()) {
+            Link link = actual.link(desired.link());
             if (link == null) {
                 continue;
             }
             LinkSettings settings = LinkSettings.NONE;
-            if (link.mtu() != wished.mtu()) {
-                settings = settings.withMtu(wished.mtu());
+            if (link.mtu() != desired.mtu()) {
+                settings = settings.withMtu(desired.mtu());
             }
             if (!link.up()) {
                 settings = settings.withUp(true);
@@ -102,9 +102,11 @@ public final class KernelPlan {
 
     private void addresses() {
         Set<Integer> ours =
-                wish.links().stream().map(Wish.LinkWish::link).collect(Collectors.toSet());
+                desired.links().stream()
+                        .map(DesiredState.DesiredLink::link)
+                        .collect(Collectors.toSet());
         Set<AddressKey> wanted =
-                wish.addresses().stream().map(AddressKey::of).collect(Collectors.toSet());
+                desired.addresses().stream().map(AddressKey::of).collect(Collectors.toSet());
         Set<AddressKey> present = new HashSet<>();
         for (AssignedAddress address : actual.addresses()) {
             AddressKey key = AddressKey.of(address);
@@ -114,7 +116,7 @@ public final class KernelPlan {
                 changes.add(new Change.DeleteAddress(address));
             }
         }
-        for (AssignedAddress address : wish.addresses()) {
+        for (AssignedAddress address : desired.addresses()) {
             if (!present.contains(AddressKey.of(address))) {
                 changes.add(new Change.AddAddress(address));
             }
@@ -123,7 +125,8 @@ public final class KernelPlan {
 
     private void routes() {
         Map<RouteKey, RouteValue> present = new HashMap<>();
-        Set<RouteKey> wanted = wish.routes().stream().map(RouteKey::of).collect(Collectors.toSet());
+        Set<RouteKey> wanted =
+                desired.routes().stream().map(RouteKey::of).collect(Collectors.toSet());
         for (Route route : actual.routes()) {
             if (!isOurs(route.protocol())) {
                 continue;
@@ -133,7 +136,7 @@ public final class KernelPlan {
                 changes.add(new Change.DeleteRoute(route));
             }
         }
-        for (Route route : wish.routes()) {
+        for (Route route : desired.routes()) {
             RouteValue ours = present.get(RouteKey.of(route));
             if (ours == null) {
                 changes.add(new Change.AddRoute(route));
@@ -145,7 +148,7 @@ public final class KernelPlan {
 
     private void newPeers() {
         Set<VxlanPeer> present = Set.copyOf(actual.peers());
-        for (VxlanPeer peer : wish.peers()) {
+        for (VxlanPeer peer : desired.peers()) {
             if (!present.contains(peer)) {
                 changes.add(new Change.SetPeer(peer));
             }
@@ -157,12 +160,12 @@ public final class KernelPlan {
         if (device == null) {
             return;
         }
-        if (wish.links().stream().noneMatch(wished -> wished.link() == device.index())) {
+        if (desired.links().stream().noneMatch(desired -> desired.link() == device.index())) {
             changes.add(new Change.DeleteLink(device.index()));
             return;
         }
         Set<IpAddress> wanted =
-                wish.peers().stream().map(VxlanPeer::gateway).collect(Collectors.toSet());
+                desired.peers().stream().map(VxlanPeer::gateway).collect(Collectors.toSet());
         for (VxlanPeer peer : actual.peers()) {
             if (!wanted.contains(peer.gateway())) {
                 changes.add(new Change.DeletePeer(peer));

@@ -15,7 +15,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// What a node's part of the overlay network needs of the network stack, all of it, from plain
-/// facts. Immutable; [#wish] is pure.
+/// facts. Immutable; [#desiredState] is pure.
 ///
 /// @param tunnel the tunnel's link
 /// @param vxlan the [VxlanDevice]; null where no peer is reached by it
@@ -89,46 +89,46 @@ public record NodeNetwork(
     /// while the tunnel is down everything does.
     private static final int LAST_METRIC = 1_000_000;
 
-    public Wish wish() {
-        Wish.Builder wish = new Wish.Builder();
-        tunnelLink(wish);
+    public DesiredState desiredState() {
+        DesiredState.Builder desired = new DesiredState.Builder();
+        tunnelLink(desired);
         if (vxlan != null) {
-            vxlanLink(wish, vxlan);
+            vxlanLink(desired, vxlan);
         }
-        wish.routes.add(unreachable(nodes));
+        desired.routes.add(unreachable(nodes));
         for (IpPrefix prefix : overlay) {
-            wish.routes.add(unreachable(prefix));
+            desired.routes.add(unreachable(prefix));
         }
-        peers.forEach(peer -> peer(wish, peer));
+        peers.forEach(peer -> peer(desired, peer));
         if (!containers.isEmpty()) {
-            forwarding(wish, tunnel);
+            forwarding(desired, tunnel);
             if (vxlan != null) {
-                forwarding(wish, vxlan);
+                forwarding(desired, vxlan);
             }
         }
-        containers.forEach(port -> container(wish, port));
-        return wish.build();
+        containers.forEach(port -> container(desired, port));
+        return desired.build();
     }
 
     /// A route of its own for the node's address only where that has something to say.
-    private void peer(Wish.Builder wish, Peer peer) {
+    private void peer(DesiredState.Builder desired, Peer peer) {
         VxlanPeer near =
                 vxlan == null || peer.remote() == null
                         ? null
                         : VxlanPeer.of(vxlan.index(), peer.nodeAddress(), peer.remote());
         if (near != null) {
-            wish.peers.add(near);
+            desired.peers.add(near);
         }
         for (IpPrefix prefix : peer.prefixes()) {
             Route.Builder route =
                     near == null
                             ? Route.to(prefix).dev(tunnel.index())
                             : Route.to(prefix).dev(near.link()).viaOnlink(near.gateway());
-            wish.routes.add(route(route, sourceFor(prefix), routeMtu(peer, prefix)));
+            desired.routes.add(route(route, sourceFor(prefix), routeMtu(peer, prefix)));
         }
         IpPrefix node = IpPrefix.of(peer.nodeAddress());
         if (routeMtu(peer, node) > 0) {
-            wish.routes.add(route(node, tunnel.index(), nodeAddress, routeMtu(peer, node)));
+            desired.routes.add(route(node, tunnel.index(), nodeAddress, routeMtu(peer, node)));
         }
     }
 
@@ -140,49 +140,50 @@ public record NodeNetwork(
         return fitting < mtu ? fitting : 0;
     }
 
-    private void tunnelLink(Wish.Builder wish) {
-        wish.links.add(new Wish.LinkWish(tunnel.index(), mtu));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_DISABLE, tunnel.name(), 0));
-        wish.addresses.add(address(tunnel, nodeAddress));
-        hostAddresses.forEach(host -> wish.addresses.add(address(tunnel, host)));
-        wish.routes.add(route(nodes, tunnel.index(), nodeAddress, 0));
+    private void tunnelLink(DesiredState.Builder desired) {
+        desired.links.add(new DesiredState.DesiredLink(tunnel.index(), mtu));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, tunnel.name(), 0));
+        desired.addresses.add(address(tunnel, nodeAddress));
+        hostAddresses.forEach(host -> desired.addresses.add(address(tunnel, host)));
+        desired.routes.add(route(nodes, tunnel.index(), nodeAddress, 0));
     }
 
-    private void vxlanLink(Wish.Builder wish, Link link) {
-        wish.links.add(new Wish.LinkWish(link.index(), mtu));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_DISABLE, link.name(), 0));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_ACCEPT_RA, link.name(), 0));
+    private void vxlanLink(DesiredState.Builder desired, Link link) {
+        desired.links.add(new DesiredState.DesiredLink(link.index(), mtu));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, link.name(), 0));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_ACCEPT_RA, link.name(), 0));
         // Each direction selects VXLAN or the tunnel separately, so a strict reverse path filter
         // would drop replies. The loose one also drops them on a link without an IPv4 address.
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_RP_FILTER, tunnel.name(), 2));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_RP_FILTER, link.name(), 2));
+        desired.settings.add(
+                new DesiredState.Setting(LinkSetting.IPV4_RP_FILTER, tunnel.name(), 2));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_RP_FILTER, link.name(), 2));
         hostAddresses.stream()
                 .filter(IpAddress::isV4)
-                .forEach(host -> wish.addresses.add(address(link, host)));
+                .forEach(host -> desired.addresses.add(address(link, host)));
     }
 
     /// IPv4 forwards by the link a packet came in by, IPv6 only where `all` says so too: see
     /// [Forwarding].
-    private static void forwarding(Wish.Builder wish, Link link) {
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_FORWARDING, link.name(), 1));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_FORWARDING, link.name(), 1));
+    private static void forwarding(DesiredState.Builder desired, Link link) {
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_FORWARDING, link.name(), 1));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, link.name(), 1));
     }
 
-    private void container(Wish.Builder wish, Port port) {
+    private void container(DesiredState.Builder desired, Port port) {
         Link host = port.host();
-        wish.links.add(new Wish.LinkWish(host.index(), mtu));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_DISABLE, host.name(), 0));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_ACCEPT_RA, host.name(), 0));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV4_FORWARDING, host.name(), 1));
-        wish.settings.add(new Wish.Setting(LinkSetting.IPV6_FORWARDING, host.name(), 1));
+        desired.links.add(new DesiredState.DesiredLink(host.index(), mtu));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, host.name(), 0));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_ACCEPT_RA, host.name(), 0));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, host.name(), 1));
+        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_FORWARDING, host.name(), 1));
         Set<IpAddress> gateways = new LinkedHashSet<>(List.of(GATEWAY_IPV4, GATEWAY_IPV6));
         gateways.addAll(port.gateways());
         for (IpAddress gateway : gateways) {
             int length = gateway.isV4() ? 32 : 64;
-            wish.addresses.add(AssignedAddress.bare(host.index(), gateway, length));
+            desired.addresses.add(AssignedAddress.bare(host.index(), gateway, length));
         }
-        wish.routes.add(toLink(IpPrefix.of(port.ipv4()), host.index()));
-        wish.routes.add(toLink(IpPrefix.of(port.ipv6()), host.index()));
+        desired.routes.add(toLink(IpPrefix.of(port.ipv4()), host.index()));
+        desired.routes.add(toLink(IpPrefix.of(port.ipv6()), host.index()));
     }
 
     private Route toLink(IpPrefix prefix, int link) {

@@ -75,6 +75,6 @@ final class RotationBlockers {
     private static boolean isActive(PeerWatch.@Nullable Contact contact, Instant now) {
         return contact != null
                 && contact.rxBytes() > 0
-                && Duration.between(contact.sinceNews(), now).abs().compareTo(ACTIVE) < 0;
+                && Duration.between(contact.lastReceived(), now).abs().compareTo(ACTIVE) < 0;
     }
 }

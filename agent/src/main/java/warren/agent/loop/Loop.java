@@ -11,7 +11,7 @@ import java.time.Duration;
 /// what it finds.
 public interface Loop {
     /// The loop's periodic work.
-    interface Duty {
+    interface TimerHandler {
         /// Runs the periodic work that is due.
         ///
         /// @return when to call again, on the clock of `nowNanos`
@@ -31,7 +31,7 @@ public interface Loop {
     void start();
 
     /// Ends the loop after the current piece of work, and waits for that.
-    void stop(Duration patience) throws InterruptedException;
+    void stop(Duration timeout) throws InterruptedException;
 
     /// Whether the loop was started and has not ended.
     boolean isRunning();
@@ -46,16 +46,16 @@ public interface Loop {
 
     /// Runs `work` on the loop and waits for its result. If called on the loop itself, runs it
     /// directly.
-    <T> T call(Work<T> work, Duration patience) throws IOException;
+    <T> T call(Work<T> work, Duration timeout) throws IOException;
 
     /// The same for work without a result.
-    default void run(Task task, Duration patience) throws IOException {
+    default void run(Task task, Duration timeout) throws IOException {
         boolean _ =
                 call(
                         () -> {
                             task.run();
                             return true;
                         },
-                        patience);
+                        timeout);
     }
 }

@@ -23,15 +23,15 @@ public final class ThreadLoop implements Loop {
 
     private final BlockingQueue<Task> queue = new LinkedBlockingQueue<>(QUEUE_LIMIT);
     private final Thread thread;
-    private final Duty duty;
+    private final TimerHandler timerHandler;
     private volatile boolean stopping;
 
     // Owned by the loop.
     private long dueNanos;
     private String lastFailure = "";
 
-    public ThreadLoop(String name, Duty duty) {
-        this.duty = duty;
+    public ThreadLoop(String name, TimerHandler timerHandler) {
+        this.timerHandler = timerHandler;
         this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::turn);
     }
 
@@ -42,12 +42,12 @@ public final class ThreadLoop implements Loop {
     }
 
     @Override
-    public void stop(Duration patience) throws InterruptedException {
+    public void stop(Duration timeout) throws InterruptedException {
         stopping = true;
         if (!queue.offer(() -> {})) {
             thread.interrupt();
         }
-        if (thread.isAlive() && !thread.join(patience)) {
+        if (thread.isAlive() && !thread.join(timeout)) {
             LOG.log(Level.WARNING, "loop did not stop in time loop={0}", thread.getName());
             thread.interrupt();
         }
@@ -75,7 +75,7 @@ public final class ThreadLoop implements Loop {
     }
 
     @Override
-    public <T> T call(Work<T> work, Duration patience) throws IOException {
+    public <T> T call(Work<T> work, Duration timeout) throws IOException {
         if (isCurrent()) {
             return work.run();
         }
@@ -84,7 +84,7 @@ public final class ThreadLoop implements Loop {
             if (stopping || !queue.offer(completing(work, result), 1, TimeUnit.SECONDS)) {
                 throw new IOException("the agent is stopping or overloaded");
             }
-            return result.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw interrupted(e);
@@ -128,7 +128,7 @@ public final class ThreadLoop implements Loop {
                     task.run();
                 }
                 if (dueNanos - System.nanoTime() <= 0) {
-                    runDuty();
+                    runTimer();
                 }
             } catch (InterruptedException _) {
                 // Only stop() interrupts; the loop's condition ends it.
@@ -161,10 +161,10 @@ public final class ThreadLoop implements Loop {
         return waitNanos <= 0 ? queue.poll() : queue.poll(waitNanos, TimeUnit.NANOSECONDS);
     }
 
-    private void runDuty() throws IOException {
+    private void runTimer() throws IOException {
         // If the duty fails, it runs again after a pause, not at once.
         dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        dueNanos = duty.run(System.nanoTime());
+        dueNanos = timerHandler.run(System.nanoTime());
         lastFailure = "";
     }
 }

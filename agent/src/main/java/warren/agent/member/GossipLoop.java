@@ -46,12 +46,12 @@ import warren.net.IpAddress;
 public final class GossipLoop implements KeyPublisher {
     private static final Logger LOG = System.getLogger(GossipLoop.class.getName());
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// How far ahead of our own sequence number a member's claim about our record may be. The
     /// member need not prove the claim, and after a number near the maximum this node could publish
     /// nothing more.
-    private static final long BELIEVED_AHEAD = 1L << 32;
+    private static final long MAX_SEQUENCE_LEAD = 1L << 32;
 
     /// The pause between attempts to bind the socket while the node address is missing.
     private static final long REBIND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -67,12 +67,12 @@ public final class GossipLoop implements KeyPublisher {
 
     // Owned by the loop.
     private final Gossip gossip;
-    private final Ledger ledger;
+    private final RecordStore records;
     private final PendingPeers pending;
     private final NameCache nameCache;
     private final NetworkReplica networks;
-    private final Clones clones = new Clones();
-    private final MemberLog told = new MemberLog();
+    private final CloneDetector clones = new CloneDetector();
+    private final MemberLog memberLog = new MemberLog();
     private @Nullable GossipSocket socket;
     private boolean viewOutdated;
     private boolean namesOutdated;
@@ -85,10 +85,10 @@ public final class GossipLoop implements KeyPublisher {
 
     // Read by any thread.
     private volatile MembersView view;
-    private volatile Standing standing;
-    private volatile @Nullable String deafness;
+    private volatile Keyring keyring;
+    private volatile @Nullable String listenError;
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
-    private volatile int unnamed;
+    private volatile int omittedNames;
     private volatile boolean namesCurrent;
     private volatile long heardNanos;
     private final PeerEpochs peerEpochs;
@@ -99,15 +99,15 @@ public final class GossipLoop implements KeyPublisher {
         this.host = host;
         this.peerEpochs = new PeerEpochs(this::view, host::nanoTime);
         this.heardNanos = host.nanoTime();
-        this.loop = host.loop("gossip", this::duty);
+        this.loop = host.loop("gossip", this::onTimer);
         this.node = node;
         this.files = files;
         this.port = port;
         this.listener = listener;
         this.address = NodeAddress.of(node.cluster().id(), node.identity().id());
         this.view = new MembersView(node.own(), List.of());
-        this.standing =
-                new Standing(
+        this.keyring =
+                new Keyring(
                         node.secrets().stream().map(secret -> new Epoch(secret, null)).toList(),
                         List.of());
         this.gossip =
@@ -116,12 +116,12 @@ public final class GossipLoop implements KeyPublisher {
                         node.identity(),
                         node.own(),
                         node.secrets(),
-                        new Port(),
+                        new CoreOutbox(),
                         host.random(),
                         host.nanoTime(),
-                        host.judge(node.cluster().id()));
+                        host.recordVerifier(node.cluster().id()));
         this.pending = new PendingPeers(node.cluster().id(), files, gossip);
-        this.ledger = new Ledger(node, files, gossip, pending);
+        this.records = new RecordStore(node, files, gossip, pending);
         this.nameCache = new NameCache(files, gossip);
         this.networks = new NetworkReplica(host, loop, gossip, files);
     }
@@ -132,9 +132,9 @@ public final class GossipLoop implements KeyPublisher {
     public void start() throws IOException {
         StateFiles.SecretsFile saved = files.secrets();
         gossip.resume(saved.epochs(), saved.evictions());
-        updateStanding();
+        updateKeyring();
         gossip.restore(node.others(), host.nanoTime());
-        view = new MembersView(ledger.own(), gossip.members());
+        view = new MembersView(records.own(), gossip.members());
         pending.restore();
         networks.restore();
         nameCache.restore();
@@ -142,7 +142,7 @@ public final class GossipLoop implements KeyPublisher {
         namesCurrent = gossip.areNamesCurrent();
         loop.start();
         // The agent may have ended after saving secrets and before announcing them.
-        publish(content -> content.withEpochs(standing.tags()));
+        publish(content -> content.withEpochs(keyring.tags()));
     }
 
     /// Saves everything and stops the loop. Does nothing if it was not started.
@@ -155,14 +155,14 @@ public final class GossipLoop implements KeyPublisher {
                     () -> {
                         nameCache.save();
                         networks.saveIfChanged();
-                        ledger.saveRecords();
+                        records.saveRecords();
                         closeSocket();
                     },
-                    PATIENCE);
+                    TIMEOUT);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "records not saved reason={0}", e.getMessage());
         }
-        loop.stop(PATIENCE);
+        loop.stop(TIMEOUT);
     }
 
     /// Binds the socket at once; called when the node address has just been set.
@@ -173,7 +173,7 @@ public final class GossipLoop implements KeyPublisher {
                         openSocket(host.nanoTime());
                     }
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     @Override
@@ -198,16 +198,16 @@ public final class GossipLoop implements KeyPublisher {
 
     private void publishDeferredNames() {
         if (deferredNames != null
-                && (!deferringNames || ledger.own().sequence() > node.own().sequence())) {
-            unnamed = gossip.publishNames(deferredNames, host.nanoTime());
+                && (!deferringNames || records.own().sequence() > node.own().sequence())) {
+            omittedNames = gossip.publishNames(deferredNames, host.nanoTime());
             deferredNames = null;
             reschedule();
         }
     }
 
     /// How many of this node's names other nodes are not told: there is no room for them.
-    public int unnamed() {
-        return unnamed;
+    public int omittedNames() {
+        return omittedNames;
     }
 
     /// What each other node calls its containers, replaced at each change. Nobody has checked
@@ -234,12 +234,12 @@ public final class GossipLoop implements KeyPublisher {
 
     /// Nodes whose identity two machines use. May include this node.
     public Set<NodeId> clones() throws IOException {
-        return loop.call(() -> clones.present(host.nanoTime()), PATIENCE);
+        return loop.call(() -> clones.present(host.nanoTime()), TIMEOUT);
     }
 
     /// See [Gossip#unanswered].
     public Map<NodeId, Long> unanswered() throws IOException {
-        return loop.call(() -> gossip.unanswered(host.nanoTime()), PATIENCE);
+        return loop.call(() -> gossip.unanswered(host.nanoTime()), TIMEOUT);
     }
 
     public Map<GossipDrop, Long> drops() throws IOException {
@@ -247,31 +247,31 @@ public final class GossipLoop implements KeyPublisher {
                 () ->
                         Arrays.stream(GossipDrop.values())
                                 .collect(Collectors.toMap(reason -> reason, gossip::dropped)),
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// See [Gossip#latencies].
     public Map<NodeId, Long> latencies() throws IOException {
-        return loop.call(() -> gossip.latencies(host.nanoTime()), PATIENCE);
+        return loop.call(() -> gossip.latencies(host.nanoTime()), TIMEOUT);
     }
 
     public List<Unreadable> unreadable() throws IOException {
-        return loop.call(() -> gossip.unreadable(host.nanoTime()), PATIENCE);
+        return loop.call(() -> gossip.unreadable(host.nanoTime()), TIMEOUT);
     }
 
     /// The content of this node's record, including its [#omissions].
     public NodeContent wanted() {
-        return ledger.wanted();
+        return records.wanted();
     }
 
     /// What this node's record has no room for.
     public List<String> omissions() {
-        return ledger.omissions();
+        return records.omissions();
     }
 
     /// The valid secrets and the evicted nodes.
-    public Standing standing() {
-        return standing;
+    public Keyring keyring() {
+        return keyring;
     }
 
     PeerEpochs peerEpochs() {
@@ -280,7 +280,7 @@ public final class GossipLoop implements KeyPublisher {
 
     /// Creates a new secret. It is saved when this returns, and announced right after.
     public void rotate() throws IOException {
-        loop.run(() -> draw(fresh -> gossip.rotate(fresh, host.nanoTime())), PATIENCE);
+        loop.run(() -> withNewSecret(fresh -> gossip.rotate(fresh, host.nanoTime())), TIMEOUT);
     }
 
     /// Rotates unless the secret with this tag has been replaced, even by one that is not saved
@@ -293,12 +293,14 @@ public final class GossipLoop implements KeyPublisher {
                         rotate();
                     }
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Evicts a node and creates a new secret, which that node does not get.
     public void evict(NodeId id, String name) throws IOException {
-        loop.run(() -> draw(fresh -> gossip.evict(id, name, fresh, host.nanoTime())), PATIENCE);
+        loop.run(
+                () -> withNewSecret(fresh -> gossip.evict(id, name, fresh, host.nanoTime())),
+                TIMEOUT);
     }
 
     /// Removes a dead node from the lists of all nodes.
@@ -313,7 +315,7 @@ public final class GossipLoop implements KeyPublisher {
                     publishView();
                     return done;
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Tells the other nodes that this one leaves. Keep the loop running for a moment, so that they
@@ -325,22 +327,22 @@ public final class GossipLoop implements KeyPublisher {
                     gossip.leave(host.nanoTime());
                     reschedule();
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Whether a node may get the newest secret although it proved only an older one.
     public boolean isMember(NodeId id) throws IOException {
-        return loop.call(() -> gossip.isMember(id), PATIENCE);
+        return loop.call(() -> gossip.isMember(id), TIMEOUT);
     }
 
     /// The nodes that still use another secret although they had time to switch to this node's.
     public Set<NodeRecord> apart() throws IOException {
-        return loop.call(gossip::apart, PATIENCE);
+        return loop.call(gossip::apart, TIMEOUT);
     }
 
     /// Why the gossip socket is not open; null if it is.
-    public @Nullable String deafness() {
-        return deafness;
+    public @Nullable String listenError() {
+        return listenError;
     }
 
     /// Whether a datagram has come through the tunnel after this time.
@@ -349,18 +351,18 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     public List<KnownNode> known() throws IOException {
-        return loop.call(gossip::known, PATIENCE);
+        return loop.call(gossip::known, TIMEOUT);
     }
 
     /// Adds a node that a join exchange admitted, see [Gossip#admit].
-    public void admit(KnownNode newcomer, int tag) throws IOException {
+    public void admit(KnownNode joiner, int tag) throws IOException {
         loop.run(
                 () -> {
-                    gossip.admit(newcomer, tag, host.nanoTime());
+                    gossip.admit(joiner, tag, host.nanoTime());
                     publishView();
-                    ledger.saveRecords();
+                    records.saveRecords();
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Adds the nodes, secrets and evictions that a member sent in answer to our join.
@@ -369,12 +371,12 @@ public final class GossipLoop implements KeyPublisher {
                 () -> {
                     gossip.welcomed(joined, host.nanoTime());
                     publishView();
-                    ledger.saveRecords();
+                    records.saveRecords();
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
-    private void draw(Consumer<byte[]> use) throws IOException {
+    private void withNewSecret(Consumer<byte[]> use) throws IOException {
         byte[] fresh = new byte[ClusterSecret.LENGTH];
         host.random().nextBytes(fresh);
         try {
@@ -383,8 +385,8 @@ public final class GossipLoop implements KeyPublisher {
             Arrays.fill(fresh, (byte) 0);
         }
         try {
-            if (ledger.hasUnsavedSecrets()) {
-                saveStanding();
+            if (records.hasUnsavedSecrets()) {
+                saveKeyring();
             }
         } catch (IOException e) {
             throw new IOException(
@@ -395,16 +397,16 @@ public final class GossipLoop implements KeyPublisher {
         }
     }
 
-    private void updateStanding() {
-        standing = new Standing(gossip.epochs(), gossip.evictions());
+    private void updateKeyring() {
+        keyring = new Keyring(gossip.epochs(), gossip.evictions());
     }
 
     /// Saves the secrets first, then announces them. If a node announced a secret and then lost it,
     /// its peers could not reach it.
-    private void saveStanding() throws IOException {
-        ledger.saveSecrets();
-        updateStanding();
-        publishNow(content -> content.withEpochs(standing.tags()), 0);
+    private void saveKeyring() throws IOException {
+        records.saveSecrets();
+        updateKeyring();
+        publishNow(content -> content.withEpochs(keyring.tags()), 0);
         publishView();
     }
 
@@ -418,12 +420,12 @@ public final class GossipLoop implements KeyPublisher {
     public void publishKeys(WireguardKeys keys) throws IOException {
         loop.run(
                 () -> {
-                    if (!leaving && ledger.renew(keys)) {
-                        gossip.publish(ledger.own(), host.nanoTime());
+                    if (!leaving && records.renew(keys)) {
+                        gossip.publish(records.own(), host.nanoTime());
                         publishView();
                     }
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Verifies and stores a record that a known member sent outside the tunnel.
@@ -446,16 +448,16 @@ public final class GossipLoop implements KeyPublisher {
                     if (leaving) {
                         throw new IOException("this node has left the cluster");
                     }
-                    if (sequence - ledger.own().sequence() > BELIEVED_AHEAD) {
+                    if (sequence - records.own().sequence() > MAX_SEQUENCE_LEAD) {
                         throw new IOException("a member claims record #" + sequence + " of ours");
                     }
                     publishNow(content -> content, sequence);
-                    return ledger.own();
+                    return records.own();
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
-    private long duty(long nowNanos) throws IOException {
+    private long onTimer(long nowNanos) throws IOException {
         publishDeferredNames();
         long next = gossip.onTimer(nowNanos);
         if (socket == null || !socket.isOpen()) {
@@ -467,21 +469,21 @@ public final class GossipLoop implements KeyPublisher {
         viewNames();
         nameCache.saveIfDue(nowNanos);
         networks.saveIfChanged();
-        if (ledger.isDue(nowNanos)) {
+        if (records.isDue(nowNanos)) {
             saveLate();
         }
-        return ledger.dueNanos(next);
+        return records.dueNanos(next);
     }
 
     /// If the disk is full, the node goes on; `status` reports the problem with the state
     /// directory.
     private void saveLate() {
         try {
-            if (ledger.hasUnsavedSecrets()) {
-                saveStanding();
+            if (records.hasUnsavedSecrets()) {
+                saveKeyring();
             }
-            if (ledger.hasUnsavedRecords()) {
-                ledger.saveRecords();
+            if (records.hasUnsavedRecords()) {
+                records.saveRecords();
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "not saved reason={0}", e.getMessage());
@@ -495,9 +497,9 @@ public final class GossipLoop implements KeyPublisher {
     private long openSocket(long nowNanos) {
         try {
             socket = host.openGossip(address, port, this::onDatagram);
-            deafness = null;
+            listenError = null;
         } catch (IOException e) {
-            deafness = e.getMessage();
+            listenError = e.getMessage();
         }
         return nowNanos + REBIND_NANOS;
     }
@@ -531,8 +533,8 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void publishNow(UnaryOperator<NodeContent> change, long known) throws IOException {
-        if (!leaving && ledger.renew(change, known)) {
-            gossip.publish(ledger.own(), host.nanoTime());
+        if (!leaving && records.renew(change, known)) {
+            gossip.publish(records.own(), host.nanoTime());
             publishView();
         }
     }
@@ -553,14 +555,14 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void publishView() {
-        view = new MembersView(ledger.own(), gossip.members());
+        view = new MembersView(records.own(), gossip.members());
         viewOutdated = false;
         listener.membersChanged();
-        loop.dueBy(ledger.dueNanos(gossip.nextDeadline()));
+        loop.dueBy(records.dueNanos(gossip.nextDeadline()));
     }
 
     /// Carries out what the gossip core asks for. Called on the loop.
-    private final class Port implements Gossip.Outbox {
+    private final class CoreOutbox implements Gossip.Outbox {
         @Override
         public void send(NodeId to, IpAddress toAddress, byte[] payload) {
             GossipSocket open = socket;
@@ -574,7 +576,7 @@ public final class GossipLoop implements KeyPublisher {
             switch (event) {
                 case GossipEvent.MemberChanged(Member member) -> {
                     LOG.log(
-                            told.level(member),
+                            memberLog.level(member),
                             "member changed name={0} id={1} state={2}",
                             member.record().name(),
                             member.id(),
@@ -582,7 +584,8 @@ public final class GossipLoop implements KeyPublisher {
                     changed();
                 }
                 case GossipEvent.RecordChanged(NodeRecord record) -> {
-                    clones.heard(record.id(), record.content().instance(), host.nanoTime());
+                    clones.recordReceived(
+                            record.id(), record.content().instance(), host.nanoTime());
                     changed();
                 }
                 case GossipEvent.NamesChanged _ -> {
@@ -594,7 +597,7 @@ public final class GossipLoop implements KeyPublisher {
                 }
                 case GossipEvent.Forgotten(NodeId id) -> {
                     clones.forget(id);
-                    told.forget(id);
+                    memberLog.forget(id);
                     changed();
                 }
                 case GossipEvent.EpochsChanged(List<Epoch> epochs) -> {
@@ -602,7 +605,7 @@ public final class GossipLoop implements KeyPublisher {
                             Level.INFO,
                             "cluster secret changed epoch={0}",
                             Integer.toString(epochs.getFirst().number()));
-                    standingChanged();
+                    keyringChanged();
                 }
                 case GossipEvent.Evicted(Eviction eviction) -> {
                     LOG.log(
@@ -611,15 +614,19 @@ public final class GossipLoop implements KeyPublisher {
                             eviction.name(),
                             eviction.evicted(),
                             eviction.author().id());
-                    standingChanged();
+                    keyringChanged();
                     changed();
                 }
                 case GossipEvent.SecretDue(NodeRecord holder, int under) ->
                         listener.secretDue(holder, under);
                 case GossipEvent.RotationDue() ->
-                        loop.offer(() -> draw(fresh -> gossip.rotate(fresh, host.nanoTime())));
+                        loop.offer(
+                                () ->
+                                        withNewSecret(
+                                                fresh -> gossip.rotate(fresh, host.nanoTime())));
                 case GossipEvent.OwnRecordOutrun(long sequence, long instance) -> {
-                    if (clones.outrun(ledger.own(), sequence, instance, host.nanoTime())) {
+                    if (clones.ownRecordSuperseded(
+                            records.own(), sequence, instance, host.nanoTime())) {
                         listener.foreignRecord(instance);
                     }
                     loop.offer(() -> publishNow(content -> content, sequence));
@@ -630,20 +637,20 @@ public final class GossipLoop implements KeyPublisher {
 
         /// Saves the secrets soon, not now: the event comes from within an unfinished call of the
         /// core.
-        private void standingChanged() {
-            if (!ledger.hasUnsavedSecrets()) {
-                ledger.secretsChanged();
+        private void keyringChanged() {
+            if (!records.hasUnsavedSecrets()) {
+                records.secretsChanged();
                 loop.offer(
                         () -> {
-                            if (ledger.hasUnsavedSecrets()) {
-                                saveStanding();
+                            if (records.hasUnsavedSecrets()) {
+                                saveKeyring();
                             }
                         });
             }
         }
 
         private void changed() {
-            ledger.recordsChanged(host.nanoTime());
+            records.recordsChanged(host.nanoTime());
             // The event may come from within an unfinished call of the core: publish once, after
             // it.
             if (!viewOutdated) {

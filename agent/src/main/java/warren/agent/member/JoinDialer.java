@@ -115,12 +115,12 @@ public final class JoinDialer {
 
     /// The cluster holds a record of this node that is as new or newer, for example because this
     /// agent started from old state.
-    private static final class Outrun extends Exception {
+    private static final class StaleRecord extends Exception {
         private static final long serialVersionUID = 1;
 
         final long sequence;
 
-        Outrun(long sequence) {
+        StaleRecord(long sequence) {
             super("outrun by #" + sequence);
             this.sequence = sequence;
         }
@@ -130,10 +130,10 @@ public final class JoinDialer {
             throws IOException, RefusedByMember {
         try {
             return dial(seed, address, records, 0);
-        } catch (Outrun first) {
+        } catch (StaleRecord first) {
             try {
                 return dial(seed, address, records, first.sequence);
-            } catch (Outrun again) {
+            } catch (StaleRecord again) {
                 throw new IOException(again.getMessage(), again);
             }
         }
@@ -141,7 +141,7 @@ public final class JoinDialer {
 
     /// Reads the record after connecting, which can take seconds: the node may have left by then.
     private Welcome dial(HostPort seed, InetAddress address, Records records, long above)
-            throws IOException, RefusedByMember, Outrun {
+            throws IOException, RefusedByMember, StaleRecord {
         try (JoinConnection connection = host.dial(address, seed.port());
                 JoinInitiator initiator =
                         new JoinInitiator(
@@ -152,13 +152,13 @@ public final class JoinDialer {
                                 records.above(above),
                                 host.random(),
                                 objection)) {
-            JoinStep.Joined joined = converse(connection, initiator);
+            JoinStep.Joined joined = runExchange(connection, initiator);
             return new Welcome(joined, IpAddress.of(address));
         }
     }
 
-    private static JoinStep.Joined converse(JoinConnection connection, JoinInitiator initiator)
-            throws IOException, RefusedByMember, Outrun {
+    private static JoinStep.Joined runExchange(JoinConnection connection, JoinInitiator initiator)
+            throws IOException, RefusedByMember, StaleRecord {
         List<JoinStep> steps = initiator.start();
         while (true) {
             for (JoinStep step : steps) {
@@ -183,10 +183,10 @@ public final class JoinDialer {
 
     /// Returns an exception if another member may still accept; throws if trying others is useless.
     private static IOException failure(JoinFailure reason, String message, long sequence)
-            throws RefusedByMember, Outrun {
+            throws RefusedByMember, StaleRecord {
         return switch (reason) {
             case CLOSED, MALFORMED -> new IOException(message);
-            case OUTRUN -> throw new Outrun(sequence);
+            case OUTRUN -> throw new StaleRecord(sequence);
             case WRONG_SECRET,
                     WRONG_VERSION,
                     EVICTED,

@@ -29,5 +29,5 @@ public interface MemberListener {
     /// tunnel.
     ///
     /// @param source the address from which it connected
-    void installed(NodeId newcomer, IpAddress source) throws IOException;
+    void installed(NodeId joiner, IpAddress source) throws IOException;
 }

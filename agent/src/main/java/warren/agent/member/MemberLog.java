@@ -12,16 +12,16 @@ import warren.cluster.node.NodeId;
 /// has answered, so suspicions go to the debug log, and the operator sees only a death. Confined to
 /// the gossip loop.
 final class MemberLog {
-    private final Map<NodeId, MemberState> told = new HashMap<>();
+    private final Map<NodeId, MemberState> logged = new HashMap<>();
 
     Level level(Member member) {
-        boolean news =
+        boolean changed =
                 member.state() != MemberState.SUSPECT
-                        && told.put(member.id(), member.state()) != member.state();
-        return news ? Level.INFO : Level.DEBUG;
+                        && logged.put(member.id(), member.state()) != member.state();
+        return changed ? Level.INFO : Level.DEBUG;
     }
 
     void forget(NodeId id) {
-        told.remove(id);
+        logged.remove(id);
     }
 }

@@ -47,7 +47,7 @@ public final class PendingPeerDialer {
 
     /// One sentence for each missing peer.
     public List<Finding> problems() {
-        if (rejoiner.outcast() != null) {
+        if (rejoiner.exclusionReason() != null) {
             return List.of();
         }
         return gossip.pendingPeers().stream().map(this::describe).toList();

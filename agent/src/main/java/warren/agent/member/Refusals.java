@@ -60,7 +60,7 @@ final class Refusals {
     /// so it counts only if no peer is alive and no node was evicted since that secret.
     void denied(JoinFailure reason, ClusterSecret under) {
         List<Epoch> newer =
-                gossip.standing().epochs().stream()
+                gossip.keyring().epochs().stream()
                         .takeWhile(epoch -> !epoch.secret().equals(under))
                         .toList();
         if (reason == JoinFailure.EVICTED
@@ -185,7 +185,7 @@ final class Refusals {
                     COMPARE);
         }
         if (lead(member) <= -Epochs.KEPT
-                && Collections.disjoint(member.content().epochs(), gossip.standing().tags())) {
+                && Collections.disjoint(member.content().epochs(), gossip.keyring().tags())) {
             return ProblemCode.SECRET_MISMATCH.of(
                     name + " missed too many secret rotations" + epochs(member),
                     name + " must rejoin: run `warren status` there for the steps");
@@ -213,17 +213,17 @@ final class Refusals {
 
     private boolean hasRefused(NodeRecord member) {
         return isRefusedWithin(VALID_NANOS, member.id())
-                && !member.content().epochs().contains(gossip.standing().newest().tag());
+                && !member.content().epochs().contains(gossip.keyring().newest().tag());
     }
 
     /// How many rotations the member is ahead of this node; 0 if it has reported no epoch.
     private long lead(NodeRecord member) {
         Integer epoch = gossip.peerEpochs().of(member.id());
-        return epoch == null ? 0 : (long) epoch - gossip.standing().newest().number();
+        return epoch == null ? 0 : (long) epoch - gossip.keyring().newest().number();
     }
 
     private String epochs(NodeRecord member) {
-        int own = gossip.standing().newest().number();
+        int own = gossip.keyring().newest().number();
         return " (epoch " + own + " here, " + (own + lead(member)) + " on " + member.name() + ")";
     }
 

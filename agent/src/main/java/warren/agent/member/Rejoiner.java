@@ -45,14 +45,14 @@ public final class Rejoiner {
     private static final int OWNERS = 3;
 
     /// Receives a member's answer.
-    public interface Home {
+    public interface WelcomeHandler {
         void welcome(JoinDialer.Welcome welcome) throws IOException;
     }
 
     private final Host host;
     private final SavedNode node;
     private final GossipLoop gossip;
-    private final Home home;
+    private final WelcomeHandler handler;
     private final AtomicBoolean recovering = new AtomicBoolean();
 
     /// The members that are being asked for their secret: each once, and at most [#FETCHES].
@@ -61,16 +61,16 @@ public final class Rejoiner {
 
     private final Refusals refusals;
 
-    public Rejoiner(Host host, SavedNode node, GossipLoop gossip, Home home) {
+    public Rejoiner(Host host, SavedNode node, GossipLoop gossip, WelcomeHandler handler) {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
-        this.home = home;
+        this.handler = handler;
         this.refusals = new Refusals(host, gossip);
     }
 
     /// Why this node is no longer a member, and what to do; null while it is one.
-    public @Nullable String outcast() {
+    public @Nullable String exclusionReason() {
         Finding out = refusals.exclusion();
         return out == null ? null : out.line();
     }
@@ -122,7 +122,7 @@ public final class Rejoiner {
         JoinFailure reason = null;
         for (HostPort address : addresses) {
             try {
-                JoinDialer.Welcome welcome = join(address, gossip.standing().secrets());
+                JoinDialer.Welcome welcome = join(address, gossip.keyring().secrets());
                 refusals.notRefusedAt(address);
                 return accept(welcome);
             } catch (JoinDialer.NotJoinedException e) {
@@ -182,7 +182,7 @@ public final class Rejoiner {
                         NodeAddress.of(node.cluster().id(), holder.id()),
                         holder.content().joinPort());
         List<ClusterSecret> shared =
-                gossip.standing().secrets().stream().filter(it -> it.tag() == under).toList();
+                gossip.keyring().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
             if (!shared.isEmpty()) {
                 accept(join(inTunnel, shared));
@@ -207,7 +207,7 @@ public final class Rejoiner {
                 "reconnected to a member name={0} nodes={1}",
                 welcome.joined().responder().name(),
                 Integer.toString(welcome.joined().nodes().size()));
-        home.welcome(welcome);
+        handler.welcome(welcome);
         return welcome;
     }
 
@@ -239,7 +239,7 @@ public final class Rejoiner {
                         .sorted(Comparator.comparing(it -> !it.id().equals(expected)))
                         .limit(OWNERS)
                         .toList();
-        int own = gossip.standing().newest().number();
+        int own = gossip.keyring().newest().number();
         for (NodeRecord owner : owners) {
             OptionalInt epoch = new EpochDialer(host, node).exchange(address, owner, own);
             if (epoch.isPresent()) {

@@ -15,7 +15,7 @@ import warren.control.SecretStatus;
 
 /// The thread `secret-rotation`, which carries out a [SecretSchedule]. Thread-safe.
 public final class SecretRotator {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Host host;
     private final GossipLoop gossip;
@@ -32,7 +32,7 @@ public final class SecretRotator {
         this.gossip = gossip;
         this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
         this.interval = interval;
-        this.loop = host.loop("secret-rotation", this::duty);
+        this.loop = host.loop("secret-rotation", this::onTimer);
     }
 
     /// Call it once, after gossip has started.
@@ -41,7 +41,7 @@ public final class SecretRotator {
             file.delete();
             return;
         }
-        int tag = gossip.standing().newest().tag();
+        int tag = gossip.keyring().newest().tag();
         Duration age = file.load(tag, host.instant());
         schedule =
                 new SecretSchedule(gossip.view().own().id(), interval, tag, age, host.nanoTime());
@@ -51,7 +51,7 @@ public final class SecretRotator {
 
     public void stop() throws InterruptedException {
         if (loop.isRunning()) {
-            loop.stop(PATIENCE);
+            loop.stop(TIMEOUT);
         }
     }
 
@@ -60,13 +60,13 @@ public final class SecretRotator {
         return status;
     }
 
-    private long duty(long nowNanos) throws IOException {
+    private long onTimer(long nowNanos) throws IOException {
         check(nowNanos);
         return nowNanos + SecretSchedule.TICK_NANOS;
     }
 
     private void check(long nowNanos) throws IOException {
-        int tag = gossip.standing().newest().tag();
+        int tag = gossip.keyring().newest().tag();
         List<String> missing = gossip.pendingPeers().stream().map(PendingPeer::name).toList();
         SecretSchedule.Decision decision =
                 Objects.requireNonNull(schedule)

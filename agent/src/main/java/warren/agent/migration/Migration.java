@@ -107,7 +107,7 @@ public final class Migration {
                 originals.put(name, file);
             }
         }
-        backup.letGo();
+        backup.clearCache();
     }
 
     private void convert() throws IOException {
@@ -166,7 +166,7 @@ public final class Migration {
                 backup.write(name, original);
             }
         }
-        backup.letGo();
+        backup.clearCache();
     }
 
     private NodeContent ownContent(Format1.Records records, Identity self) throws IOException {

@@ -123,7 +123,7 @@ public final class Names implements AutoCloseable {
                     ProblemCode.DNS_FAILED.of(
                             cause, "the agent retries; if it persists, restart the container"));
         }
-        int unnamed = gossip.unnamed();
+        int unnamed = gossip.omittedNames();
         if (unnamed > 0) {
             all.add(
                     ProblemCode.RECORD_FULL.of(

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.AgentApi;
-import warren.agent.api.CniAnswer;
+import warren.agent.api.CniResponse;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
@@ -44,16 +44,16 @@ public final class Daemon implements AgentApi, AutoCloseable {
     private static final Logger LOG = System.getLogger(Daemon.class.getName());
 
     /// How often the keeper checks the state directory, and retries a node that cannot run.
-    private static final Duration KEEP_PERIOD = Duration.ofSeconds(3);
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
     /// The answer to `leave` if the node's state could not be read.
-    private static final Membership NOBODY = new Membership("", "", "", "", "");
+    private static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
     private final Host host;
     private final AgentConfig config;
     private final NodeFiles files;
     private final Tunnel tunnel;
-    private final Footprint footprint;
+    private final HostResources resources;
     private final MetricsListener metricsListener;
     private final CniPlugin cni = new CniPlugin(() -> running().parts().cni.network());
     private final ReentrantLock lock = new ReentrantLock();
@@ -70,7 +70,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     /// Why the node on disk does not run; null if it runs, or if there is none. Written under
     /// `lock`.
-    private volatile @Nullable Finding obstacle;
+    private volatile @Nullable Finding startProblem;
 
     /// What is wrong with the state directory, or missing from it.
     private volatile @Nullable Finding stateProblem;
@@ -78,52 +78,52 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
     private volatile @Nullable Finding joinFailure;
 
-    private final Loop keeper;
+    private final Loop stateLoop;
 
-    /// Owned by the loop `keeper`.
-    private long nextLookNanos;
+    /// Owned by the loop `stateLoop`.
+    private long nextCheckNanos;
 
     public Daemon(Host host, AgentConfig config, NodeFiles files) {
         this.host = host;
         this.config = config;
         this.files = files;
         this.tunnel = host.tunnel();
-        this.footprint = new Footprint(host, config, files);
+        this.resources = new HostResources(host, config, files);
         this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
-        this.keeper = host.loop("state", this::keep);
+        this.stateLoop = host.loop("state", this::checkState);
     }
 
     /// Resumes the node if this machine was one, and starts the check of the state directory.
     public void start() {
         tryToResume();
         serveMetrics();
-        if (joined == null && obstacle == null) {
+        if (joined == null && startProblem == null) {
             LOG.log(Level.INFO, "not a node yet, waiting for init or join");
         }
-        nextLookNanos = host.nanoTime() + KEEP_PERIOD.toNanos();
-        keeper.start();
+        nextCheckNanos = host.nanoTime() + CHECK_PERIOD.toNanos();
+        stateLoop.start();
     }
 
-    private long keep(long nowNanos) {
-        if (nextLookNanos - nowNanos > 0) {
-            return nextLookNanos;
+    private long checkState(long nowNanos) {
+        if (nextCheckNanos - nowNanos > 0) {
+            return nextCheckNanos;
         }
         JoinedNode node = joined;
         if (node == null) {
             tryToResume();
         } else {
-            noteState(files.directory().mend());
+            noteState(files.directory().repair());
 
             if (stateProblem == null) {
                 node.catchUp();
             }
             node.parts().invitations.poll();
-            node.parts().desk.open(config.joinPort());
+            node.parts().joinServer.open(config.joinPort());
             node.parts().pendingDialer.poll();
         }
         serveMetrics();
-        nextLookNanos = host.nanoTime() + KEEP_PERIOD.toNanos();
-        return nextLookNanos;
+        nextCheckNanos = host.nanoTime() + CHECK_PERIOD.toNanos();
+        return nextCheckNanos;
     }
 
     private void serveMetrics() {
@@ -151,25 +151,25 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
         try {
             if (joined == null) {
-                files.directory().letGo();
+                files.directory().clearCache();
                 resume();
-                obstacle = null;
+                startProblem = null;
                 // Looks at the host only at the start, and then only while remains were found
                 // there.
-                boolean look = joined == null && (!keeper.isRunning() || stateProblem != null);
+                boolean look = joined == null && (!stateLoop.isRunning() || stateProblem != null);
                 if (joined != null) {
-                    noteState(files.directory().mend());
+                    noteState(files.directory().repair());
                 } else {
-                    noteState(look ? footprint.remains() : null);
+                    noteState(look ? resources.remains() : null);
                 }
             }
         } catch (IOException e) {
-            stumble(
+            startFailed(
                     ProblemException.finding(
                             e, ProblemCode.NODE_FAILED, "the agent retries automatically"),
                     e);
         } catch (RuntimeException e) {
-            stumble(
+            startFailed(
                     ProblemCode.NODE_FAILED.of(
                             "this is a bug: the node cannot start: " + e,
                             "report it with the agent's log"),
@@ -179,11 +179,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
     }
 
-    private void stumble(Finding reason, Exception cause) {
-        if (!reason.equals(obstacle)) {
+    private void startFailed(Finding reason, Exception cause) {
+        if (!reason.equals(startProblem)) {
             LOG.log(Level.WARNING, "this node cannot run: " + reason.line(), cause);
         }
-        obstacle = reason;
+        startProblem = reason;
     }
 
     private void resume() throws IOException {
@@ -213,7 +213,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public Membership init(InitRequest request) throws IOException {
-        return become(maker -> maker.first(request));
+        return createNode(maker -> maker.first(request));
     }
 
     @Override
@@ -222,7 +222,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         if (present != null && new RepeatedJoin(present).run(request)) {
             return present.membership().withAlreadyMember();
         }
-        return become(
+        return createNode(
                 maker -> {
                     try {
                         return maker.joining(request);
@@ -244,11 +244,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 Objects.requireNonNullElse(problem.hint(), "fix that and join again"));
     }
 
-    private interface Making {
-        NodeMaker.Made make(NodeMaker maker) throws IOException;
+    private interface Creation {
+        NodeMaker.NewNode make(NodeMaker maker) throws IOException;
     }
 
-    private Membership become(Making making) throws IOException {
+    private Membership createNode(Creation creation) throws IOException {
         if (!requestLock.tryLock()) {
             throw new RefusedException(
                     new Problem("another init or join is in progress", "wait for it", true));
@@ -264,34 +264,34 @@ public final class Daemon implements AgentApi, AutoCloseable {
                                         + " already",
                                 "`warren status` shows it"));
             }
-            Finding reason = obstacle;
+            Finding reason = startProblem;
             if (reason != null) {
                 throw new RefusedException(new Problem(reason.line(), null));
             }
-            return make(making);
+            return make(creation);
         } finally {
             lock.unlock();
             requestLock.unlock();
         }
     }
 
-    private Membership make(Making making) throws IOException {
-        NodeMaker.Made made;
+    private Membership make(Creation creation) throws IOException {
+        NodeMaker.NewNode created;
         JoinedNode node;
         try (Kernel kernel = host.openKernel()) {
             Snapshot snapshot = kernel.snapshot();
             tunnel.use(TunnelName.choose(config.interfaceName(), files, snapshot));
-            footprint.requireFree(snapshot);
+            resources.requireFree(snapshot);
             NodeMaker maker = new NodeMaker(host, config, kernel, files, unanswered);
             try {
-                made = making.make(maker);
-                SavedNode saved = made.node();
+                created = creation.make(maker);
+                SavedNode saved = created.node();
                 files.saveInterface(config.interfaceName(), tunnel.interfaceName());
                 files.saveRecords(saved.cluster(), saved.own(), saved.others());
                 node = JoinedNode.start(host, config, saved, files);
             } catch (IOException e) {
-                unanswered = maker.unanswered();
-                footprint.undo(e);
+                unanswered = maker.unansweredAttempt();
+                resources.undo(e);
                 throw e;
             }
         }
@@ -300,10 +300,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
         stateProblem = null;
         node.parts().health.setMetricsProblem(metricsListener.problem());
         joined = node;
-        if (made.welcome() == null) {
+        if (created.welcome() == null) {
             node.settle();
         } else {
-            node.welcome(made.welcome());
+            node.welcome(created.welcome());
         }
         files.directory().delete(NodeFiles.PENDING_JOIN);
         Membership membership = node.membership();
@@ -317,14 +317,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     @Override
-    public NodeAnswers node() throws RefusedException {
-        return running().answers();
+    public NodeApiHandler node() throws RefusedException {
+        return running().api();
     }
 
     /// @throws RefusedException if this machine is no node, or its node cannot run
     JoinedNode running() throws RefusedException {
         JoinedNode node = joined;
-        Finding reason = obstacle != null ? obstacle : stateProblem;
+        Finding reason = startProblem != null ? startProblem : stateProblem;
         if (node == null && reason != null) {
             throw new RefusedException(new Problem(reason.line(), null));
         }
@@ -338,7 +338,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     @Override
-    public CniAnswer cni(byte[] request) {
+    public CniResponse cni(byte[] request) {
         return cni.answer(request);
     }
 
@@ -352,7 +352,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
         lock.lock();
         try {
-            Membership ended = NOBODY;
+            Membership ended = NO_MEMBERSHIP;
             if (joined != null || !request.force()) {
                 JoinedNode node = running();
                 ended = node.membership();
@@ -362,9 +362,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 node.close();
                 joined = null;
             }
-            footprint.clear();
+            resources.clear();
             joinFailure = null;
-            obstacle = null;
+            startProblem = null;
             stateProblem = null;
             LOG.log(Level.INFO, "left the cluster");
             return ended;
@@ -381,7 +381,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 Stream.of(state, joinFailure, metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();
-        Finding reason = obstacle;
+        Finding reason = startProblem;
         JoinedNode node = joined;
         if (node != null) {
             return node.status();
@@ -403,14 +403,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public Explanation doctor() throws IOException {
         JoinedNode node = joined;
         return node != null
-                ? node.answers().doctor()
-                : new Preflight(host, config, footprint).examine(status().findings());
+                ? node.api().doctor()
+                : new Preflight(host, config, resources).run(status().findings());
     }
 
     @Override
     public void close() throws IOException {
         try {
-            keeper.stop(KEEP_PERIOD);
+            stateLoop.stop(CHECK_PERIOD);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.container.Attacher;
 import warren.agent.container.Container;
-import warren.agent.container.Plug;
 import warren.agent.health.Assessment;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
@@ -31,13 +31,13 @@ final class JoinedNode implements AutoCloseable {
 
     /// How long a node that leaves goes on gossiping. It announces that it leaves five times a
     /// second, to three other nodes each time.
-    private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LEAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// Several gossip probes, each of which a reachable peer answers.
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeParts parts;
-    private final NodeAnswers answers;
+    private final NodeApiHandler api;
 
     private @Nullable Closeable events;
     private volatile long instance;
@@ -45,12 +45,12 @@ final class JoinedNode implements AutoCloseable {
     private JoinedNode(NodeParts parts) {
         this.parts = parts;
 
-        this.answers = new NodeAnswers(parts);
+        this.api = new NodeApiHandler(parts);
     }
 
     /// What the API asks of this node.
-    NodeAnswers answers() {
-        return answers;
+    NodeApiHandler api() {
+        return api;
     }
 
     NodeParts parts() {
@@ -58,7 +58,7 @@ final class JoinedNode implements AutoCloseable {
     }
 
     Status status() {
-        Assessment health = parts.inquiries.health().assess();
+        Assessment health = parts.diagnostics.health().assess();
         return parts.report.status(health.findings(), health.count(), parts.keyRotation.status());
     }
 
@@ -80,7 +80,7 @@ final class JoinedNode implements AutoCloseable {
             joined.events = host.watch(joined.parts::kernelChanged);
             joined.parts.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
-            joined.parts.desk.open(config.joinPort());
+            joined.parts.joinServer.open(config.joinPort());
             joined.parts.prober.start();
             joined.parts.secretRotator.start();
         } catch (IOException e) {
@@ -92,7 +92,7 @@ final class JoinedNode implements AutoCloseable {
             throw e;
         }
         joined.parts.reconciler.start();
-        joined.parts.inquiries.start();
+        joined.parts.diagnostics.start();
         joined.startDocker();
         return joined;
     }
@@ -109,13 +109,13 @@ final class JoinedNode implements AutoCloseable {
     private static JoinedNode make(Host host, AgentConfig config, SavedNode node, NodeFiles files)
             throws IOException {
         Kernel kernel = host.openKernel();
-        Plug plug = null;
+        Attacher attacher = null;
         try {
-            plug = host.openPlug();
-            return new JoinedNode(new NodeParts(host, config, node, files, kernel, plug));
+            attacher = host.openAttacher();
+            return new JoinedNode(new NodeParts(host, config, node, files, kernel, attacher));
         } catch (IOException e) {
-            if (plug != null) {
-                plug.close();
+            if (attacher != null) {
+                attacher.close();
             }
             kernel.close();
             throw e;
@@ -127,25 +127,25 @@ final class JoinedNode implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (parts.kernel;
-                parts.plug;
-                Closeable _ = ending(parts.prober::stop);
-                Closeable _ = ending(parts.gossip::stop);
-                Closeable _ = ending(parts.secretRotator::stop);
+                parts.attacher;
+                Closeable _ = stopping(parts.prober::stop);
+                Closeable _ = stopping(parts.gossip::stop);
+                Closeable _ = stopping(parts.secretRotator::stop);
                 parts.names;
-                Closeable _ = ending(parts.reconciler::stop);
+                Closeable _ = stopping(parts.reconciler::stop);
                 Closeable _ = events;
-                parts.desk;
-                parts.inquiries;
+                parts.joinServer;
+                parts.diagnostics;
                 parts.docker) {
             LOG.log(Level.DEBUG, "node stops");
         }
     }
 
-    private interface Ending {
+    private interface Stoppable {
         void run() throws InterruptedException;
     }
 
-    private static Closeable ending(Ending loop) {
+    private static Closeable stopping(Stoppable loop) {
         return () -> {
             try {
                 loop.run();
@@ -207,18 +207,18 @@ final class JoinedNode implements AutoCloseable {
                             "stop them, or run `warren detach NAME` for those attached"
                                     + " manually, or leave with --force"));
         }
-        Finding unsavable = attached.isEmpty() ? null : parts.files.directory().mend();
+        Finding unsavable = attached.isEmpty() ? null : parts.files.directory().repair();
         if (unsavable != null) { // else it would fail with some of them detached
             throw new RefusedException(new Problem(unsavable.line(), null));
         }
         parts.docker.leave(force);
         parts.cni.leave();
         parts.attachments.detachAll(attached.stream().map(Container::name).toList());
-        ending(parts.secretRotator::stop).close();
+        stopping(parts.secretRotator::stop).close();
         boolean reached = !hasPeers() || awaitContact();
         parts.gossip.leave();
         try {
-            parts.host.sleep(FAREWELL_NANOS);
+            parts.host.sleep(LEAVE_NANOS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -227,7 +227,7 @@ final class JoinedNode implements AutoCloseable {
     }
 
     private boolean hasPeers() {
-        return parts.rejoiner.outcast() == null
+        return parts.rejoiner.exclusionReason() == null
                 && parts.gossip.view().members().stream()
                         .anyMatch(
                                 it ->

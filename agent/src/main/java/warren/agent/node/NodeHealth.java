@@ -11,8 +11,8 @@ import warren.agent.health.CheckResult;
 import warren.agent.health.Steps;
 import warren.agent.kernel.Conntrack;
 import warren.agent.problem.ProblemCode;
-import warren.agent.report.Mistaken;
-import warren.agent.report.UnequalTrust;
+import warren.agent.report.DuplicateNodes;
+import warren.agent.report.TrustMismatches;
 import warren.control.Finding;
 
 /// The local health checks: collects the problems of each part of a node. They send nothing and
@@ -61,7 +61,7 @@ final class NodeHealth {
 
     private List<Finding> agent() {
         List<Finding> found = new ArrayList<>(parts.reconciler.problems());
-        String listenError = parts.gossip.deafness();
+        String listenError = parts.gossip.listenError();
         if (found.isEmpty() && listenError != null) {
             found.add(
                     ProblemCode.GOSSIP_NOT_LISTENING.of(
@@ -77,7 +77,7 @@ final class NodeHealth {
         List<Finding> found = new ArrayList<>();
         try {
             found.addAll(parts.rejoiner.problems(parts.rejoiner.apart()));
-            found.addAll(Mistaken.cloned(parts.gossip.clones(), parts.gossip.view()));
+            found.addAll(DuplicateNodes.sameIdentity(parts.gossip.clones(), parts.gossip.view()));
             found.addAll(parts.report.formatProblems());
         } catch (IOException e) {
             found.add(
@@ -86,8 +86,8 @@ final class NodeHealth {
         }
         found.addAll(parts.tunnel.disputes());
         found.addAll(parts.keyRotation.problems());
-        found.addAll(Mistaken.doubled(parts.gossip.view()));
-        found.addAll(parts.desk.problems());
+        found.addAll(DuplicateNodes.sameName(parts.gossip.view()));
+        found.addAll(parts.joinServer.problems());
         found.addAll(parts.pendingDialer.problems());
         return found;
     }
@@ -120,8 +120,8 @@ final class NodeHealth {
     }
 
     private List<Finding> paths() {
-        List<Finding> found = new ArrayList<>(UnequalTrust.sentences(parts.gossip.view()));
-        List<Finding> blocked = parts.report.shutToVxlan(parts.prober.shutToVxlan());
+        List<Finding> found = new ArrayList<>(TrustMismatches.findings(parts.gossip.view()));
+        List<Finding> blocked = parts.report.vxlanBlocked(parts.prober.vxlanBlocked());
         if (!blocked.isEmpty() && !ProblemCode.VXLAN_BLOCKED.isIn(parts.filter.drops())) {
             found.addAll(blocked);
         }

@@ -58,7 +58,7 @@ final class NodeMaker {
     private RangeCheck ranges;
     private @Nullable Attempt attempt;
 
-    /// @param last what [#unanswered()] of the previous maker returned
+    /// @param last what [#unansweredAttempt()] of the previous maker returned
     NodeMaker(Host host, AgentConfig config, Kernel kernel, NodeFiles files, @Nullable Attempt last)
             throws IOException {
         this.attempt = last;
@@ -80,16 +80,16 @@ final class NodeMaker {
     /// The last attempt to join, if no member's answer arrived. A member may have admitted this
     /// machine all the same. So the next attempt uses the same keys; otherwise the first identity
     /// would stay in the cluster as a node that never answers.
-    @Nullable Attempt unanswered() {
+    @Nullable Attempt unansweredAttempt() {
         return attempt;
     }
 
     /// A new node.
     ///
     /// @param welcome the answer of the member that admitted it; null for the first node
-    record Made(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
+    record NewNode(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
 
-    Made first(InitRequest request) throws IOException {
+    NewNode first(InitRequest request) throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         String wanted = request.network();
         OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
@@ -108,7 +108,7 @@ final class NodeMaker {
                 new ClusterDescriptor(cluster, name, network, secret.number());
         NodeRecord record = keys.sign(content(settings, keys, cluster, secret.tag()), cluster);
         files.saveKeys(keys.identity, keys.tunnelKey, cluster, List.of(secret), settings);
-        return new Made(
+        return new NewNode(
                 new SavedNode(
                         keys.identity,
                         keys.tunnelKey,
@@ -120,7 +120,7 @@ final class NodeMaker {
                 null);
     }
 
-    Made joining(JoinRequest request) throws IOException {
+    NewNode joining(JoinRequest request) throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         boolean invited = Invitation.hasPrefix(request.token());
         JoinToken token = invited ? redeem(request) : token(request.token());
@@ -172,7 +172,7 @@ final class NodeMaker {
                 name(request.name()), endpoints(request.endpoints()), seeds, List.of());
     }
 
-    private Made joining(JoinToken token, NodeSettings settings) throws IOException {
+    private NewNode joining(JoinToken token, NodeSettings settings) throws IOException {
         Keys keys = keysFor(token.cluster());
         OwnRecord record =
                 new OwnRecord(
@@ -188,7 +188,7 @@ final class NodeMaker {
                 welcome.joined().nodes().stream()
                         .filter(each -> !each.record().id().equals(self))
                         .toList();
-        return new Made(
+        return new NewNode(
                 new SavedNode(
                         keys.identity,
                         keys.tunnelKey,
@@ -210,7 +210,7 @@ final class NodeMaker {
                         token.cluster(),
                         token.secret(),
                         identity,
-                        network -> objection(network, token, record.newest))
+                        network -> joinRefusal(network, token, record.newest))
                 .join(token.seeds(), record::above);
     }
 
@@ -262,7 +262,8 @@ final class NodeMaker {
 
     /// Checks everything that could make this node fail after a member has admitted it. Otherwise
     /// it would stay in the cluster as a node that never answers.
-    private @Nullable String objection(OverlayNetwork network, JoinToken token, NodeRecord record) {
+    private @Nullable String joinRefusal(
+            OverlayNetwork network, JoinToken token, NodeRecord record) {
         String conflict = routeConflict(network);
         if (conflict != null) {
             return conflict;

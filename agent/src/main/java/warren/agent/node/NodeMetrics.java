@@ -33,7 +33,7 @@ final class NodeMetrics {
 
     synchronized Scrape scrape() throws IOException {
         Scrape scrape =
-                new Scrape(true, parts.inquiries.health().assessWithoutWaiting().findings());
+                new Scrape(true, parts.diagnostics.health().assessWithoutWaiting().findings());
         AddressReport addresses =
                 AddressTable.ofThisNode(
                         parts.node.cluster(), parts.gossip.view(), parts.reconciler.addressUse());
@@ -82,7 +82,7 @@ final class NodeMetrics {
         scrape.info(
                 Metric.WIREGUARD_DEVICE_INFO, parts.host.tunnel().interfaceName(), key.publicKey());
         scrape.add(Metric.WARREN_KEY_AGE_SECONDS, key.ageSeconds());
-        scrape.add(Metric.WARREN_SECRET_EPOCH, parts.gossip.standing().newest().number());
+        scrape.add(Metric.WARREN_SECRET_EPOCH, parts.gossip.keyring().newest().number());
         scrape.add(Metric.WARREN_CONTAINERS, parts.reconciler.attached().size());
         parts.names
                 .queries()

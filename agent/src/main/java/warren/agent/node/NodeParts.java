@@ -5,9 +5,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
+import warren.agent.container.Attacher;
 import warren.agent.container.ContainerRecovery;
 import warren.agent.container.Containers;
-import warren.agent.container.Plug;
 import warren.agent.engine.DockerEngine;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
@@ -15,8 +15,8 @@ import warren.agent.invitation.Invitations;
 import warren.agent.kernel.Kernel;
 import warren.agent.keys.KeyRotation;
 import warren.agent.member.GossipLoop;
-import warren.agent.member.JoinDesk;
 import warren.agent.member.JoinDialer;
+import warren.agent.member.JoinServer;
 import warren.agent.member.MemberListener;
 import warren.agent.member.PendingPeerDialer;
 import warren.agent.member.Rejoiner;
@@ -36,7 +36,7 @@ import warren.agent.store.SavedNode;
 import warren.agent.store.SettingsFile;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.TunnelKeys;
-import warren.agent.why.Inquiries;
+import warren.agent.why.Diagnostics;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -51,7 +51,7 @@ final class NodeParts {
     final SavedNode node;
     final NodeFiles files;
     final Kernel kernel;
-    final Plug plug;
+    final Attacher attacher;
     final PacketFilter filter;
     final Prober prober;
     final Paths paths;
@@ -70,10 +70,10 @@ final class NodeParts {
     final Rejoiner rejoiner;
     final PendingPeerDialer pendingDialer;
     final Invitations invitations;
-    final JoinDesk desk;
+    final JoinServer joinServer;
     final SecretRotator secretRotator;
     final StatusReport report;
-    final Inquiries inquiries;
+    final Diagnostics diagnostics;
     final NodeHealth health = new NodeHealth(this);
     final RouteHealth routes = new RouteHealth(this);
     final NodeMetrics metrics = new NodeMetrics(this);
@@ -84,20 +84,20 @@ final class NodeParts {
             SavedNode node,
             NodeFiles files,
             Kernel kernel,
-            Plug plug)
+            Attacher attacher)
             throws IOException {
         this.host = host;
         this.config = config;
         this.node = node;
         this.files = files;
         this.kernel = kernel;
-        this.plug = plug;
+        this.attacher = attacher;
         new ContainerRecovery(files.directory(), config.runDirectory(), node, host.random())
                 .run(kernel);
         Containers containers =
                 new Containers(
                         files.directory(),
-                        plug,
+                        attacher,
                         node.cluster().id(),
                         node.cluster().network(),
                         node.identity().id(),
@@ -170,20 +170,28 @@ final class NodeParts {
                         host, node.cluster().network(), gossip, docker, reconciler::attached);
         this.cni = new CniEngine(files, node.cluster(), attachments);
         this.clock = new ClockWatch(host, keyRotation::clockWentBack);
-        Rejoiner back = new Rejoiner(host, node, gossip, this::welcome);
-        this.rejoiner = back;
-        this.pendingDialer = new PendingPeerDialer(host, gossip, back);
+        Rejoiner rejoiner = new Rejoiner(host, node, gossip, this::welcome);
+        this.rejoiner = rejoiner;
+        this.pendingDialer = new PendingPeerDialer(host, gossip, rejoiner);
         containers.avoid(gossip::pendingPeers);
         this.invitations =
-                new Invitations(host, node, files, gossip, back::outcast, reconciler::localSeeds);
-        this.desk = new JoinDesk(host, node, gossip, back::outcast, new Listener(), invitations);
+                new Invitations(
+                        host,
+                        node,
+                        files,
+                        gossip,
+                        rejoiner::exclusionReason,
+                        reconciler::localSeeds);
+        this.joinServer =
+                new JoinServer(
+                        host, node, gossip, rejoiner::exclusionReason, new Listener(), invitations);
         this.secretRotator =
                 new SecretRotator(
                         host, files, gossip, config.services().secretRotation().orElse(null));
         this.report = new StatusReport(host, node, gossip, reconciler, secretRotator);
-        this.inquiries =
-                new Inquiries(
-                        new Inquiries.Parts(
+        this.diagnostics =
+                new Diagnostics(
+                        new Diagnostics.Parts(
                                 host,
                                 config,
                                 node.cluster(),
@@ -194,7 +202,7 @@ final class NodeParts {
                                 names::check,
                                 health::check,
                                 prober,
-                                back,
+                                rejoiner,
                                 report::peers,
                                 report::recentPeers));
     }
@@ -245,7 +253,7 @@ final class NodeParts {
         /// Where the newcomer came from is no endpoint to try: if a NAT is there, what comes
         /// unasked may cost it its port.
         @Override
-        public void installed(NodeId newcomer, IpAddress source) throws IOException {
+        public void installed(NodeId joiner, IpAddress source) throws IOException {
             if (!isInTunnel(source)) { // inside the tunnel it is a peer already
                 reconciler.passNow();
             }

@@ -21,13 +21,13 @@ import warren.control.Step;
 import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.
-record Preflight(Host host, AgentConfig config, Footprint footprint) {
+record Preflight(Host host, AgentConfig config, HostResources resources) {
     private interface PortTest {
         void run() throws IOException;
     }
 
     /// @param known what `status` reports
-    Explanation examine(List<Finding> known) throws IOException {
+    Explanation run(List<Finding> known) throws IOException {
         DoctorReport report = new DoctorReport("this host");
         report.add(new CheckResult("agent", "running, and not in a cluster", known));
         try (PacketFilter filter = host.openFilter(config.runDirectory());
@@ -39,7 +39,7 @@ record Preflight(Host host, AgentConfig config, Footprint footprint) {
                     report,
                     ProblemCode.TUNNEL_PORT_IN_USE,
                     "UDP " + config.tunnelPort(),
-                    () -> footprint.refuseTakenTunnelPort(snapshot));
+                    () -> resources.refuseTakenTunnelPort(snapshot));
             port(
                     report,
                     ProblemCode.JOIN_PORT_IN_USE,

@@ -63,7 +63,7 @@ final class RepeatedJoin {
         if (!seeds.isEmpty() && (request.via() != null || !connected)) {
             reconnect(seeds, issuer);
         }
-        node.answers().requireMember();
+        node.api().requireMember();
     }
 
     /// A token names no node, so any missing peer is a reason to try its addresses.
@@ -74,7 +74,7 @@ final class RepeatedJoin {
         requireSameSettings(request);
         Set<NodeId> connected = alivePeers();
         NodeId responder = reconnect(seeds, null);
-        node.answers().requireMember();
+        node.api().requireMember();
         return request.via() != null || !connected.contains(responder);
     }
 
@@ -136,7 +136,7 @@ final class RepeatedJoin {
         try {
             welcome = parts.rejoiner.joinAt(seeds, issuer);
         } catch (JoinDialer.NotJoinedException e) {
-            node.answers().requireMember();
+            node.api().requireMember();
             if (issuer != null && parts.settings.current().seeds().containsAll(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }

@@ -28,7 +28,7 @@ public final class Teardown {
                 Closeable _ = () -> removeDnsRules(files)) {
             Files.deleteIfExists(config.runDirectory().resolve("relay/members")); // stops the relay
             deleteLinks(host); // first, so that nothing is forwarded without the firewall rules
-            new Footprint(host, config, files).clearKernel();
+            new HostResources(host, config, files).clearKernel();
         }
     }
 

@@ -30,15 +30,15 @@ public final class EndpointNames {
     private record Entry(List<IpAddress> addresses, long askedNanos) {}
 
     private final Map<String, Entry> known = new ConcurrentHashMap<>();
-    private final Runnable onNews;
+    private final Runnable onChange;
 
     /// The system's resolver blocks its thread for as long as a name server is silent: on virtual
     /// threads a few silent ones would stop all that runs on these.
     private final ThreadPoolExecutor resolvers;
 
-    /// @param onNews called on any thread when a name has got other addresses
-    public EndpointNames(Runnable onNews) {
-        this.onNews = onNews;
+    /// @param onChange called on any thread when a name has got other addresses
+    public EndpointNames(Runnable onChange) {
+        this.onChange = onChange;
         this.resolvers =
                 new ThreadPoolExecutor(
                         RESOLVERS,
@@ -83,7 +83,7 @@ public final class EndpointNames {
                             .toList();
             known.put(name, new Entry(found, nowNanos));
             if (!found.equals(last)) {
-                onNews.run();
+                onChange.run();
             }
         } catch (UnknownHostException _) {
             // What was known stays; the name is asked for again in a minute.

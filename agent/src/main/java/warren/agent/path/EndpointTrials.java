@@ -20,13 +20,13 @@ import warren.net.PeerState;
 ///
 /// An endpoint is set in three cases only: the peer has none, or one inside the tunnel; its node
 /// announced other endpoints and the one in use is quiet; or what was sent to the one in use has
-/// been unanswered for [#PATIENCE] and there is another to try. So an endpoint that WireGuard
+/// been unanswered for [#TIMEOUT] and there is another to try. So an endpoint that WireGuard
 /// learnt by roaming is never overwritten while it works, nor while nobody needs it: silence says
 /// nothing where nothing was asked. A young handshake says that it works, unless the caller knows
 /// that [the peer has fallen silent][#distrust] since.
 public final class EndpointTrials {
     /// How long one endpoint is tried: two handshake attempts, `Rekey-Timeout` apart.
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// What was tried last for one peer.
     ///
@@ -184,7 +184,7 @@ public final class EndpointTrials {
             tried(peer, last.endpoint(), candidates, now, last.sentBytes());
             return null;
         }
-        if (Duration.between(last.since(), now).compareTo(PATIENCE) < 0) {
+        if (Duration.between(last.since(), now).compareTo(TIMEOUT) < 0) {
             return null;
         }
         int index = (candidates.indexOf(last.endpoint()) + 1) % candidates.size();

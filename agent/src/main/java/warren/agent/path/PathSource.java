@@ -10,12 +10,12 @@ public interface PathSource {
     /// The measured MTU of the path to a peer, or 0 if there is none.
     int mtu(NodeId peer);
 
-    default PathNews news() {
-        return PathNews.NONE;
+    default PathSnapshot snapshot() {
+        return PathSnapshot.NONE;
     }
 
     /// Whether VXLAN gets through to a peer.
-    default boolean takesVxlan(NodeId peer) {
+    default boolean isVxlanReachable(NodeId peer) {
         return false;
     }
 

@@ -41,25 +41,25 @@ public final class Paths {
     private List<IpPrefix> trusted = List.of();
 
     private long knownNanos;
-    private long lookedNanos;
+    private long checkedNanos;
 
     /// @param overlay every prefix that is reached through the tunnel
-    /// @param onNews called on any thread when a way may have become another one
-    public Paths(List<IpPrefix> overlay, PathSource source, Runnable onNews) {
+    /// @param onChange called on any thread when a way may have become another one
+    public Paths(List<IpPrefix> overlay, PathSource source, Runnable onChange) {
         this.overlay = List.copyOf(overlay);
         this.source = source;
-        this.names = new EndpointNames(onNews);
+        this.names = new EndpointNames(onChange);
         this.trials = new EndpointTrials(address -> isInside(address, this.overlay));
         trials.prefer(source::takeChoice);
     }
 
     /// Where this node tells others to reach it.
     ///
-    /// @param said by its operator; where that is nothing, its own addresses are taken
+    /// @param configured by its operator; where that is nothing, its own addresses are taken
     /// @param port of the tunnel
     public static List<HostPort> announced(
-            List<HostPort> said, HostNetwork underlay, List<IpPrefix> overlay, int port) {
-        List<HostPort> usable = outside(said, overlay);
+            List<HostPort> configured, HostNetwork underlay, List<IpPrefix> overlay, int port) {
+        List<HostPort> usable = outside(configured, overlay);
         if (!usable.isEmpty()) {
             return usable;
         }
@@ -71,11 +71,11 @@ public final class Paths {
     }
 
     /// Adds where this node's NAT lets others in, if there is one and its operator said nothing.
-    public List<HostPort> withOutside(List<HostPort> said, List<HostPort> announced) {
-        OwnNat nat = source.news().nat();
+    public List<HostPort> withOutside(List<HostPort> configured, List<HostPort> announced) {
+        LocalNat nat = source.snapshot().nat();
         if (nat == null
-                || !nat.told()
-                || !said.isEmpty()
+                || !nat.advertised()
+                || !configured.isEmpty()
                 || isInside(nat.outside().address(), overlay)) {
             return announced;
         }
@@ -109,12 +109,12 @@ public final class Paths {
             knownNanos = nowNanos + SPREAD_NANOS;
         }
         trusted = List.copyOf(subnets);
-        lookedNanos = nowNanos;
+        checkedNanos = nowNanos;
     }
 
     /// Whether a peer may have become reachable by VXLAN since the last pass.
-    public boolean hasNews() {
-        return !trusted.isEmpty() && (lookedNanos - knownNanos < 0 || trials.hasMoved());
+    public boolean hasChanged() {
+        return !trusted.isEmpty() && (checkedNanos - knownNanos < 0 || trials.hasMoved());
     }
 
     /// Remembers where the kernel sends to a peer by VXLAN since before this agent started.
@@ -137,14 +137,14 @@ public final class Paths {
     /// heard that this node trusts the subnet, and a firewall may drop it.
     private @Nullable IpAddress remote(Member peer, long nowNanos) {
         boolean knows = nowNanos - knownNanos >= 0 && peer.state() != MemberState.DEAD;
-        boolean takes = source.takesVxlan(peer.id());
+        boolean takes = source.isVxlanReachable(peer.id());
         return knows && takes ? near(peer.record()) : null;
     }
 
     /// Where a member may be reached.
-    public Reach reach(Member peer, HostNetwork underlay, long nowNanos) {
+    public PeerEndpoints reach(Member peer, HostNetwork underlay, long nowNanos) {
         NodeContent content = peer.record().content();
-        return new Reach(
+        return new PeerEndpoints(
                 peer.id(),
                 peer.state() == MemberState.ALIVE,
                 new Candidates(names, underlay, overlay)
@@ -154,10 +154,11 @@ public final class Paths {
     }
 
     /// @param reach of the same member
-    public Way to(Member member, Reach reach, HostNetwork underlay, long nowNanos) {
-        PathNews.Path found = source.news().paths().get(reach.id());
+    public SelectedPath to(
+            Member member, PeerEndpoints reach, HostNetwork underlay, long nowNanos) {
+        PathSnapshot.Path found = source.snapshot().paths().get(reach.id());
         if (found != null && found.relay() != null && found.through() != null) {
-            return new Way.Relayed(found.through(), found.relay(), HostNetwork.MIN_MTU);
+            return new SelectedPath.Relayed(found.through(), found.relay(), HostNetwork.MIN_MTU);
         }
         // What WireGuard sends in vain to a peer behind a NAT costs it five seconds.
         boolean awaited = found == null ? !reach.relays().isEmpty() : found.awaited();
@@ -170,13 +171,13 @@ public final class Paths {
         // The host's own links may have changed since it was measured.
         int mtu = HostNetwork.tunnelMtu(path == 0 ? route : Math.min(path, route));
         return remote == null
-                ? new Way.Direct(endpoints, mtu)
-                : new Way.Vxlan(endpoints, mtu, remote);
+                ? new SelectedPath.Direct(endpoints, mtu)
+                : new SelectedPath.Vxlan(endpoints, mtu, remote);
     }
 
     /// Whether a NAT of this node forgets the way to a peer unless something is sent.
     public boolean hasNat(NodeId peer) {
-        PathNews.Path found = source.news().paths().get(peer);
+        PathSnapshot.Path found = source.snapshot().paths().get(peer);
         return found != null && found.nat();
     }
 

@@ -48,7 +48,7 @@ public final class PeerPath {
     /// How long direct endpoints have to answer: of a peer that waits for its first, and of others.
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /// The same for a peer that nobody has sent anything to: there may be a thousand such.
@@ -92,7 +92,7 @@ public final class PeerPath {
     private List<Endpoint> relays = List.of();
 
     /// Whether it sits behind a NAT, and needs relays itself.
-    private boolean hidden;
+    private boolean behindNat;
 
     /// Whether others get answers from its agent.
     private boolean alive;
@@ -103,7 +103,7 @@ public final class PeerPath {
     // What the tunnel uses, and what came back.
     private @Nullable Endpoint current;
     private @Nullable Endpoint lastDirect;
-    private final Exchange exchange;
+    private final TrafficMonitor traffic;
 
     /// Whether the endpoint in use does not work as far as we know.
     private boolean lost = true;
@@ -111,14 +111,14 @@ public final class PeerPath {
     private long lostNanos;
 
     /// Whether the tunnel has ever got something from the peer.
-    private boolean met;
+    private boolean everReceived;
 
     // The questions of the current attempt.
     private boolean asking = true;
     private boolean calling;
 
     /// Whether the peer has heard the call. Only then has it opened its NAT.
-    private boolean heeded;
+    private boolean callAnswered;
 
     private int round;
     private long roundNanos;
@@ -142,7 +142,7 @@ public final class PeerPath {
     public PeerPath(boolean upgrades, Function<Endpoint, Kind> kinds, long nowNanos) {
         this.upgrades = upgrades;
         this.kinds = kinds;
-        this.exchange = new Exchange(nowNanos);
+        this.traffic = new TrafficMonitor(nowNanos);
         this.lostNanos = nowNanos;
         this.beganNanos = nowNanos;
         this.roundNanos = nowNanos - REPEAT_NANOS;
@@ -153,16 +153,16 @@ public final class PeerPath {
     /// Updates where the peer may be.
     ///
     /// @param usable relays that know this node, the pair's first choice first
-    public void know(Reach reach, List<Endpoint> usable, long nowNanos) {
-        boolean news = !direct.equals(reach.direct());
+    public void know(PeerEndpoints reach, List<Endpoint> usable, long nowNanos) {
+        boolean changed = !direct.equals(reach.direct());
         direct = reach.direct();
         relays = List.copyOf(usable);
-        hidden = !reach.relays().isEmpty();
+        behindNat = !reach.relays().isEmpty();
         alive = reach.alive();
-        if (news && lost) {
+        if (changed && lost) {
             dueNanos = soon(nowNanos);
             moved(nowNanos);
-        } else if (news && isRelayed()) {
+        } else if (changed && isRelayed()) {
             attempts = 0;
             ask(nowNanos);
         }
@@ -177,10 +177,10 @@ public final class PeerPath {
         if (pending == null && !Objects.equals(endpoint, current)) {
             use(endpoint, nowNanos);
         }
-        if (exchange.observe(receivedBytes, sentBytes, nowNanos)) {
-            met = true;
+        if (traffic.observe(receivedBytes, sentBytes, nowNanos)) {
+            everReceived = true;
             lost = false;
-        } else if (!lost && exchange.isUnanswered(nowNanos)) {
+        } else if (!lost && traffic.isUnanswered(nowNanos)) {
             lost = true;
             lostNanos = nowNanos;
             ask(nowNanos);
@@ -197,7 +197,7 @@ public final class PeerPath {
     private void use(@Nullable Endpoint endpoint, long nowNanos) {
         Kind before = kind();
         current = endpoint;
-        exchange.begin(nowNanos);
+        traffic.begin(nowNanos);
         if (endpoint != null && !isRelayed()) {
             lastDirect = endpoint;
         }
@@ -216,29 +216,29 @@ public final class PeerPath {
     }
 
     private void heard(long nowNanos) {
-        exchange.heard(nowNanos);
+        traffic.heard(nowNanos);
         lost = false;
     }
 
     private void ask(long nowNanos) {
         asking = true;
         calling = isRelayed();
-        heeded = false;
+        callAnswered = false;
         round = 0;
         found = null;
         beganNanos = nowNanos;
         dueNanos = soon(nowNanos);
-        sentWhenAsked = exchange.sentBytes();
+        sentWhenAsked = traffic.sentBytes();
     }
 
     /// Notes that the peer has asked us from this endpoint.
     ///
     /// @return whether to call [#next] now
     public boolean askedFrom(Endpoint endpoint, long nowNanos) {
-        boolean news = !endpoint.equals(source) && !endpoint.equals(current);
+        boolean changed = !endpoint.equals(source) && !endpoint.equals(current);
         source = endpoint;
-        heeded = true;
-        boolean helps = news && (lost || isRelayed());
+        callAnswered = true;
+        boolean helps = changed && (lost || isRelayed());
         if (helps) {
             join(nowNanos);
         }
@@ -271,7 +271,7 @@ public final class PeerPath {
 
     /// Notes that the peer has answered through the tunnel.
     public void answeredInside(long nowNanos) {
-        heeded = true;
+        callAnswered = true;
         heard(nowNanos);
     }
 
@@ -328,8 +328,8 @@ public final class PeerPath {
 
     private Round round(long nowNanos) {
         roundNanos = nowNanos;
-        dueNanos = nowNanos + (exchange.sentBytes() > 0 ? REPEAT_NANOS : IDLE_REPEAT_NANOS);
-        boolean opening = calling && !heeded && !lost;
+        dueNanos = nowNanos + (traffic.sentBytes() > 0 ? REPEAT_NANOS : IDLE_REPEAT_NANOS);
+        boolean opening = calling && !callAnswered && !lost;
         List<Endpoint> due = asked();
         if (found != null) {
             due.removeIf(each -> !isBetter(each, found));
@@ -350,12 +350,12 @@ public final class PeerPath {
                 return;
             }
         }
-        boolean first = !met && !relays.isEmpty();
+        boolean first = !everReceived && !relays.isEmpty();
         boolean relayDied = isRelayed() && !relays.isEmpty() && !relays.contains(current);
-        long patience = first || relayDied ? FIRST_NANOS : PATIENCE_NANOS;
-        patience += lost ? delay() : 0;
+        long timeout = first || relayDied ? FIRST_NANOS : TIMEOUT_NANOS;
+        timeout += lost ? delay() : 0;
         boolean answers = !lost && !isImprovable();
-        if (answers || (found == null && nowNanos - beganNanos >= patience)) {
+        if (answers || (found == null && nowNanos - beganNanos >= timeout)) {
             asking = false;
             againNanos = nowNanos + (lost ? RETRY_NANOS : pauseNanos());
         }
@@ -368,7 +368,7 @@ public final class PeerPath {
 
     /// Whether to look for a better endpoint, once it is time. Nobody needs one without traffic.
     private boolean mayImprove() {
-        return exchange.sentBytes() != sentWhenAsked && (lost || (upgrades && isImprovable()));
+        return traffic.sentBytes() != sentWhenAsked && (lost || (upgrades && isImprovable()));
     }
 
     private boolean isImprovable() {
@@ -386,7 +386,7 @@ public final class PeerPath {
             all.add(source);
         }
         boolean awaited = !relays.isEmpty() || roundNanos - lostNanos < RELAY_NANOS;
-        if (lost && !met && !isRelayed() && hidden && awaited) {
+        if (lost && !everReceived && !isRelayed() && behindNat && awaited) {
             all.removeIf(each -> !isNear(each) && !each.equals(source));
         } else if (!lost && current != null) {
             all.removeIf(each -> !isBetter(each, current));
@@ -403,9 +403,9 @@ public final class PeerPath {
             all.add(lastDirect);
         }
         int at = current == null ? -1 : all.indexOf(current);
-        long patience = isRelayed() ? RELAYED_SILENCE_NANOS : 0;
-        patience = alive ? patience : AGENTLESS_SILENCE_NANOS;
-        if (all.isEmpty() || (at >= 0 && exchange.silentNanos(nowNanos) < patience)) {
+        long timeout = isRelayed() ? RELAYED_SILENCE_NANOS : 0;
+        timeout = alive ? timeout : AGENTLESS_SILENCE_NANOS;
+        if (all.isEmpty() || (at >= 0 && traffic.silentNanos(nowNanos) < timeout)) {
             return;
         }
         Endpoint next = all.get((at + 1) % all.size());
@@ -449,6 +449,6 @@ public final class PeerPath {
 
     /// Whether the tunnel has sent something to the peer lately.
     public boolean isBusy(long nowNanos) {
-        return exchange.isBusy(nowNanos);
+        return traffic.isBusy(nowNanos);
     }
 }

@@ -30,7 +30,7 @@ public final class Relays {
     private static final int TRIES = 3;
 
     /// How many nodes share a relay before another one is taken.
-    private static final int CROWD = 50;
+    private static final int MAX_USERS = 50;
 
     private static final class Entry {
         private Endpoint at;
@@ -78,7 +78,7 @@ public final class Relays {
     }
 
     /// Returns the relays to ask now.
-    public Map<NodeId, Endpoint> questions(long nowNanos) {
+    public Map<NodeId, Endpoint> dueProbes(long nowNanos) {
         Map<NodeId, Endpoint> due = new HashMap<>();
         entries.forEach(
                 (id, entry) -> {
@@ -156,13 +156,14 @@ public final class Relays {
     }
 
     /// Orders the members that may forward for this node: first those that others name already, so
-    /// that a cluster has few relays, since each node is known at all of them. Up to [#CROWD] nodes
+    /// that a cluster has few relays, since each node is known at all of them. Up to [#MAX_USERS]
+    /// nodes
     /// share one. Where many nodes start at once, groups of them come to the same order.
     ///
     /// @param members how many there are
     public static List<NodeId> ranked(
             NodeId own, Set<NodeId> able, Collection<NodeId> named, int members) {
-        long group = Math.floorMod(mix(own.low()), 1 + members / (2 * CROWD));
+        long group = Math.floorMod(mix(own.low()), 1 + members / (2 * MAX_USERS));
         Map<NodeId, Integer> users = new HashMap<>();
         named.forEach(each -> users.merge(each, 1, Integer::sum));
         return able.stream()
@@ -170,7 +171,7 @@ public final class Relays {
                         Comparator.comparing(
                                         (NodeId each) -> {
                                             int count = users.getOrDefault(each, 0);
-                                            return count == 0 || count >= CROWD;
+                                            return count == 0 || count >= MAX_USERS;
                                         })
                                 .thenComparingLong(each -> mix(group ^ each.low())))
                 .toList();

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.host.ProbeSocket;
-import warren.agent.path.PathNews;
+import warren.agent.path.PathSnapshot;
+import warren.agent.path.PeerEndpoints;
 import warren.agent.path.PeerPath;
-import warren.agent.path.Reach;
 import warren.agent.path.Relays;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.ClusterId;
@@ -39,19 +39,19 @@ final class PathFinder {
     /// That takes about a hundredth of it.
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    private static final int MAX_QUESTIONS = 10_000;
+    private static final int MAX_PENDING = 10_000;
 
     /// What this node knows of itself and the others, by records and links.
     ///
     /// @param named the relays in its own record
     /// @param own whether an address is one of its own
     /// @param near whether an address is on one of its links
-    record Known(
+    record Topology(
             NodeId self,
             List<NodeId> named,
             Predicate<IpAddress> own,
             Predicate<IpAddress> near,
-            List<Reach> members) {}
+            List<PeerEndpoints> members) {}
 
     /// Sends a small question.
     interface Outbox {
@@ -69,7 +69,7 @@ final class PathFinder {
         CALL
     }
 
-    private record Question(NodeId peer, Endpoint to, Purpose purpose) {}
+    private record PendingProbe(NodeId peer, Endpoint to, Purpose purpose) {}
 
     private final ClusterId cluster;
     private final Outbox outbox;
@@ -77,11 +77,13 @@ final class PathFinder {
     private final NavigableMap<NodeId, TrackedPeer> peers = new TreeMap<>();
     private final RelaySelector selector = new RelaySelector(relays, peers);
     private final PathReporter reporter;
-    private final Map<Long, Question> questions = BoundedMap.byAge(MAX_QUESTIONS);
-    private Known known = new Known(new NodeId(0, 0), List.of(), _ -> true, _ -> true, List.of());
-    private PathNews news = PathNews.NONE;
+    private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
+    private Topology topology =
+            new Topology(new NodeId(0, 0), List.of(), _ -> true, _ -> true, List.of());
+    private PathSnapshot snapshot = PathSnapshot.NONE;
 
-    /// Whether [#know] was called, or another endpoint answered, since the last [#arrange].
+    /// Whether [#updateTopology] was called, or another endpoint answered, since the last
+    /// [#arrange].
     private boolean changed;
 
     private long arrangeNanos;
@@ -92,12 +94,14 @@ final class PathFinder {
         this.reporter = new PathReporter(peers, nowNanos);
     }
 
-    void know(Known now, long nowNanos) {
-        known = now;
+    void updateTopology(Topology now, long nowNanos) {
+        topology = now;
         changed = true;
         selector.adopt(now.named());
-        peers.keySet().retainAll(now.members().stream().map(Reach::id).collect(Collectors.toSet()));
-        for (Reach reach : now.members()) {
+        peers.keySet()
+                .retainAll(
+                        now.members().stream().map(PeerEndpoints::id).collect(Collectors.toSet()));
+        for (PeerEndpoints reach : now.members()) {
             peers.computeIfAbsent(reach.id(), _ -> new TrackedPeer(now, reach, nowNanos))
                     .update(now, reach, nowNanos);
         }
@@ -148,8 +152,8 @@ final class PathFinder {
         if (peer == null) {
             return false;
         }
-        Question question = questions.get(counter);
-        if (question == null) {
+        PendingProbe request = pending.get(counter);
+        if (request == null) {
             // About the MTU, or an old answer that somebody repeats: it moves no path.
             Endpoint at = from.withoutSource();
             if (at.equals(peer.path().current())) {
@@ -157,12 +161,12 @@ final class PathFinder {
             }
             return false;
         }
-        if (!question.peer().equals(id)) {
+        if (!request.peer().equals(id)) {
             return false;
         }
-        questions.remove(counter);
-        switch (question.purpose()) {
-            case REACH -> changed |= peer.reached(question.to(), seen, nowNanos);
+        pending.remove(counter);
+        switch (request.purpose()) {
+            case REACH -> changed |= peer.reached(request.to(), seen, nowNanos);
             case REGISTER -> {
                 relays.answered(peer.reach().id(), nowNanos);
                 Endpoint tunnel = peer.path().current();
@@ -178,7 +182,7 @@ final class PathFinder {
 
     /// Sends what is due, and returns when to call again.
     long run(long nowNanos) {
-        relays.questions(nowNanos)
+        relays.dueProbes(nowNanos)
                 .forEach(
                         (id, at) -> {
                             TrackedPeer relay = peers.get(id);
@@ -203,8 +207,8 @@ final class PathFinder {
             return earlier(arrangeNanos, dueNanos(nowNanos));
         }
         arrangeNanos = nowNanos + peers.size() * PAUSE_NANOS;
-        boolean untold = news.nat() != null && !news.nat().told();
-        if (isRenewed(nowNanos) || changed || untold) {
+        boolean unadvertised = snapshot.nat() != null && !snapshot.nat().advertised();
+        if (isRenewed(nowNanos) || changed || unadvertised) {
             arrange(nowNanos);
         }
         return dueNanos(nowNanos);
@@ -229,14 +233,14 @@ final class PathFinder {
         return any;
     }
 
-    /// Chooses relays, tells all peers' paths which they may use, and prepares [#news].
+    /// Chooses relays, tells all peers' paths which they may use, and prepares [#snapshot].
     private void arrange(long nowNanos) {
         changed = false;
-        selector.select(known.self(), nowNanos);
+        selector.select(topology.self(), nowNanos);
         for (TrackedPeer peer : peers.values()) {
-            peer.path().know(peer.reach(), selector.relaysTo(known.self(), peer), nowNanos);
+            peer.path().know(peer.reach(), selector.relaysTo(topology.self(), peer), nowNanos);
         }
-        news = reporter.describe(selector.named(), nowNanos);
+        snapshot = reporter.describe(selector.named(), nowNanos);
     }
 
     private static long earlier(long one, long other) {
@@ -246,7 +250,7 @@ final class PathFinder {
     private void ask(TrackedPeer peer, Endpoint at, Purpose purpose, int hops) {
         long counter = outbox.ask(peer.reach().id(), at, hops == 0 ? ProbeSocket.HOPS : hops);
         if (counter >= 0) {
-            questions.put(counter, new Question(peer.reach().id(), at, purpose));
+            pending.put(counter, new PendingProbe(peer.reach().id(), at, purpose));
         }
     }
 
@@ -256,8 +260,8 @@ final class PathFinder {
     }
 
     /// What the other loops may know of the paths, as [#run] left them.
-    PathNews news() {
-        return news;
+    PathSnapshot snapshot() {
+        return snapshot;
     }
 
     /// The endpoints to set, once each.

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.path.OwnNat;
-import warren.agent.path.PathNews;
+import warren.agent.path.LocalNat;
+import warren.agent.path.PathSnapshot;
 import warren.agent.probe.TrackedPeer.Summary;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
@@ -25,8 +25,8 @@ final class PathReporter {
         this.sinceNanos = sinceNanos;
     }
 
-    PathNews describe(List<NodeId> named, long nowNanos) {
-        Map<NodeId, PathNews.Path> paths = new HashMap<>();
+    PathSnapshot describe(List<NodeId> named, long nowNanos) {
+        Map<NodeId, PathSnapshot.Path> paths = new HashMap<>();
         Map<IpAddress, NodeId> forwarders = forwarders();
         peers.forEach(
                 (id, peer) -> {
@@ -36,20 +36,21 @@ final class PathReporter {
                     boolean nat = now.outside() != null;
                     paths.put(
                             id,
-                            new PathNews.Path(
+                            new PathSnapshot.Path(
                                     relay, through, now.awaited(), nat, peer.answering()));
                 });
-        return new PathNews(paths, named, nat(named, nowNanos));
+        return new PathSnapshot(paths, named, nat(named, nowNanos));
     }
 
-    private @Nullable OwnNat nat(List<NodeId> named, long nowNanos) {
+    private @Nullable LocalNat nat(List<NodeId> named, long nowNanos) {
         List<Endpoint> seen =
                 peers.values().stream()
                         .map(peer -> peer.summary().outside())
                         .flatMap(Stream::ofNullable)
                         .toList();
-        boolean told = !named.isEmpty() || nowNanos - sinceNanos >= TrackedPeer.AWAITED_NANOS;
-        return OwnNat.of(seen, peers.values().stream().anyMatch(TrackedPeer::seesNoNat), told);
+        boolean advertised = !named.isEmpty() || nowNanos - sinceNanos >= TrackedPeer.AWAITED_NANOS;
+        return LocalNat.of(
+                seen, peers.values().stream().anyMatch(TrackedPeer::seesNoNat), advertised);
     }
 
     /// The members by their addresses.

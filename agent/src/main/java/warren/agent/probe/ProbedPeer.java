@@ -130,24 +130,24 @@ final class ProbedPeer {
     ///
     /// @param counter the first question's; the others follow on
     /// @param pauseNanos see [MtuSearch#next]
-    List<Probe> questions(long counter, long nowNanos, long pauseNanos) {
+    List<Probe> requests(long counter, long nowNanos, long pauseNanos) {
         List<Integer> sizes = search.next(nowNanos, pauseNanos);
         if (!sizes.isEmpty()) {
             asked.clear();
         }
         int headers = endpoint().address().isV4() ? V4_HEADERS : V6_HEADERS;
-        List<Probe> questions = new ArrayList<>();
+        List<Probe> requests = new ArrayList<>();
         for (int size : sizes) {
-            long number = counter + questions.size();
+            long number = counter + requests.size();
             asked.put(number, size);
-            questions.add(new Probe(Math.max(size - headers, Probe.LENGTH), number, null));
+            requests.add(new Probe(Math.max(size - headers, Probe.LENGTH), number, null));
         }
-        return questions;
+        return requests;
     }
 
     /// Notes a question of the peer. Returns false if it was received before.
-    boolean isNew(Probe question) {
-        return seen.accept(question.counter());
+    boolean isNew(Probe request) {
+        return seen.accept(request.counter());
     }
 
     /// Returns a flag that is set when the probe with this counter is answered. Concurrent tests

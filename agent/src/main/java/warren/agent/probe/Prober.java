@@ -24,9 +24,9 @@ import warren.agent.host.Host;
 import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.loop.Loop;
-import warren.agent.path.PathNews;
+import warren.agent.path.PathSnapshot;
 import warren.agent.path.PathSource;
-import warren.agent.path.Reach;
+import warren.agent.path.PeerEndpoints;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -62,17 +62,17 @@ public final class Prober implements PathSource {
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Below this, the smallest MTU that IPv6 allows inside the tunnel does not fit the path.
     private static final int WIDE_MTU = HostNetwork.MIN_MTU + HostNetwork.OVERHEAD;
 
     private final Host host;
     private final Loop loop;
-    private final Runnable onNews;
+    private final Runnable onChange;
     private final Map<NodeId, Integer> mtus = new ConcurrentHashMap<>();
     private final Map<NodeId, Endpoint> choices = new ConcurrentHashMap<>();
-    private volatile PathNews news = PathNews.NONE;
+    private volatile PathSnapshot snapshot = PathSnapshot.NONE;
     private volatile @Nullable ProbeSocket socket;
 
     /// Receives what peers send to the relay's port; null if this node does not forward.
@@ -86,12 +86,12 @@ public final class Prober implements PathSource {
     private final Map<Long, ProbedPeer> byTag = new HashMap<>();
     private @Nullable PublicKey ownKey;
     private Set<NodeId> uncounted = Set.of();
-    private final VxlanTrials vxlan = new VxlanTrials();
-    private volatile Set<NodeId> takers = Set.of();
-    private volatile Set<NodeId> shut = Set.of();
+    private final VxlanProbes vxlan = new VxlanProbes();
+    private volatile Set<NodeId> vxlanReachable = Set.of();
+    private volatile Set<NodeId> vxlanBlocked = Set.of();
     private final PathFinder finder;
     private long findNanos;
-    private final RelayDesk desk;
+    private final RelayRegistrar registrar;
     private final KeyNotices notices;
     private final boolean forwards;
     private volatile boolean busy;
@@ -104,21 +104,21 @@ public final class Prober implements PathSource {
     /// @param cluster this node's
     /// @param relay the directory of the relay's process
     /// @param relayMbit the most to forward for others, in 10⁶ bits a second; 0 to refuse
-    /// @param onNews called on the loop when a path or its measured MTU has changed
+    /// @param onChange called on the loop when a path or its measured MTU has changed
     public Prober(
             Host host,
             ClusterId cluster,
             Path relay,
             int relayMbit,
             KeyNotices notices,
-            Runnable onNews) {
+            Runnable onChange) {
         this.notices = notices;
         this.host = host;
         this.finder = new PathFinder(cluster, this::ask, host.nanoTime());
-        this.desk = new RelayDesk(host, relay, relayMbit);
+        this.registrar = new RelayRegistrar(host, relay, relayMbit);
         this.forwards = relayMbit > 0;
-        this.onNews = onNews;
-        this.loop = host.loop("paths", this::duty);
+        this.onChange = onChange;
+        this.loop = host.loop("paths", this::onTimer);
         this.counter = host.instant().toEpochMilli();
     }
 
@@ -128,12 +128,12 @@ public final class Prober implements PathSource {
                         (from, datagram) ->
                                 queue(from, datagram, this::receive, this::receiveNotice));
         if (forwards) {
-            desk.resume();
+            registrar.resume();
             relaySocket =
                     host.openProbes(
                             (from, data) -> queue(from, data, this::register, this::forwardNotice));
         } else {
-            desk.end();
+            registrar.end();
         }
         loop.start();
     }
@@ -159,7 +159,7 @@ public final class Prober implements PathSource {
     }
 
     public void stop() throws InterruptedException {
-        loop.stop(PATIENCE);
+        loop.stop(TIMEOUT);
         retain(Set.of());
         notices.clear();
         for (ProbeSocket each : new @Nullable ProbeSocket[] {socket, relaySocket}) {
@@ -173,10 +173,10 @@ public final class Prober implements PathSource {
     public void endRelay() throws IOException {
         loop.call(
                 () -> {
-                    desk.end();
+                    registrar.end();
                     return true;
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// The ports between which the guard redirects probes.
@@ -197,18 +197,18 @@ public final class Prober implements PathSource {
     }
 
     @Override
-    public boolean takesVxlan(NodeId peer) {
-        return takers.contains(peer);
+    public boolean isVxlanReachable(NodeId peer) {
+        return vxlanReachable.contains(peer);
     }
 
     /// The peers on trusted subnets that VXLAN does not reach.
-    public Set<NodeId> shutToVxlan() {
-        return shut;
+    public Set<NodeId> vxlanBlocked() {
+        return vxlanBlocked;
     }
 
     @Override
-    public PathNews news() {
-        return news;
+    public PathSnapshot snapshot() {
+        return snapshot;
     }
 
     @Override
@@ -224,18 +224,19 @@ public final class Prober implements PathSource {
     public void know(
             NodeId self,
             List<NodeId> named,
-            List<Reach> members,
+            List<PeerEndpoints> members,
             Map<NodeId, IpAddress> near,
             HostNetwork now) {
         HostNetwork before = underlay;
         underlay = now;
         boolean moved = before != null && !before.ownAddresses().equals(now.ownAddresses());
-        PathFinder.Known known = new PathFinder.Known(self, named, now::has, now::isNear, members);
+        PathFinder.Topology known =
+                new PathFinder.Topology(self, named, now::has, now::isNear, members);
         loop.offer(
                 () -> {
                     uncounted = Set.copyOf(near.keySet());
                     vxlan.know(near, host.nanoTime());
-                    finder.know(known, host.nanoTime());
+                    finder.updateTopology(known, host.nanoTime());
                     if (moved) {
                         finder.moved(host.nanoTime());
                     }
@@ -264,7 +265,7 @@ public final class Prober implements PathSource {
                                                                                 id,
                                                                                 peer.endpoint(),
                                                                                 ProbeSocket.HOPS))),
-                                PATIENCE)
+                                TIMEOUT)
                         .orElse(null);
         return reply == null ? null : reply::get;
     }
@@ -340,7 +341,7 @@ public final class Prober implements PathSource {
         peers.forEach(
                 (id, peer) ->
                         keys.put(id, new WireguardKeys(peer.publicKey(), notices.nextKey(id))));
-        desk.update(keys);
+        registrar.update(keys);
     }
 
     private void sendNotice(Endpoint to, byte[] datagram) {
@@ -355,8 +356,8 @@ public final class Prober implements PathSource {
     private void forwardNotice(Endpoint from, KeyNotice.Header header, byte[] datagram) {
         NodeId sender = notices.withAlias(header.sender());
         NodeId recipient = notices.withAlias(header.recipient());
-        Endpoint to = recipient == null ? null : desk.endpoint(recipient);
-        if (to != null && sender != null && desk.isListed(sender, from)) {
+        Endpoint to = recipient == null ? null : registrar.endpoint(recipient);
+        if (to != null && sender != null && registrar.isListed(sender, from)) {
             Objects.requireNonNull(relaySocket).send(to, datagram);
         }
     }
@@ -404,7 +405,7 @@ public final class Prober implements PathSource {
         if (mtu(peer) != mtu) {
             mtus.put(peer, mtu);
             LOG.log(Level.DEBUG, "path measured peer={0} mtu={1}", peer, mtu);
-            onNews.run();
+            onChange.run();
         }
     }
 
@@ -444,23 +445,23 @@ public final class Prober implements PathSource {
             return;
         }
         if (probe.seen() != null) {
-            Probe question = desk.proven(peer.id(), from, probe.counter());
-            if (question != null) {
-                admit(peer, from, question);
+            Probe request = registrar.proven(peer.id(), from, probe.counter());
+            if (request != null) {
+                admit(peer, from, request);
             }
         } else if (peer.isNew(probe)) {
-            if (desk.isListed(peer.id(), from)) {
+            if (registrar.isListed(peer.id(), from)) {
                 admit(peer, from, probe);
-            } else if (desk.claim(peer.id(), from, probe, counter)) {
+            } else if (registrar.challenge(peer.id(), from, probe, counter)) {
                 sendFromRelay(from, new Probe(Probe.LENGTH, counter++, null), peer);
             }
         }
     }
 
     /// Answers a member's question once it is forwarded for.
-    private void admit(ProbedPeer peer, Endpoint from, Probe question) {
-        if (desk.admit(peer.id(), from)) {
-            sendFromRelay(from, new Probe(question.size(), question.counter(), from), peer);
+    private void admit(ProbedPeer peer, Endpoint from, Probe request) {
+        if (registrar.admit(peer.id(), from)) {
+            sendFromRelay(from, new Probe(request.size(), request.counter(), from), peer);
         } else {
             loop.dueBy(host.nanoTime()); // its process has to start
         }
@@ -476,8 +477,8 @@ public final class Prober implements PathSource {
         if (peer == null) {
             return -1;
         }
-        byte[] question = new Probe(Probe.LENGTH, counter, null).seal(peer.key());
-        Objects.requireNonNull(socket).send(to, question, hops);
+        byte[] request = new Probe(Probe.LENGTH, counter, null).seal(peer.key());
+        Objects.requireNonNull(socket).send(to, request, hops);
         return counter++;
     }
 
@@ -485,7 +486,7 @@ public final class Prober implements PathSource {
         Objects.requireNonNull(socket).send(to, probe.seal(peer.key()));
     }
 
-    private long duty(long nowNanos) {
+    private long onTimer(long nowNanos) {
         if (findNanos - nowNanos <= 0) {
             findNanos = finder.run(nowNanos);
             Map<NodeId, Endpoint> chosen = finder.takeChoices();
@@ -493,14 +494,14 @@ public final class Prober implements PathSource {
             chosen.forEach(
                     (peer, at) ->
                             LOG.log(Level.DEBUG, "path chosen peer={0} endpoint={1}", peer, at));
-            PathNews before = news;
-            news = finder.news();
-            if (!news.equals(before) || !chosen.isEmpty()) {
-                onNews.run();
+            PathSnapshot before = snapshot;
+            snapshot = finder.snapshot();
+            if (!snapshot.equals(before) || !chosen.isEmpty()) {
+                onChange.run();
             }
         }
-        long checkNanos = desk.check(nowNanos);
-        relayProblem = desk.problem();
+        long checkNanos = registrar.check(nowNanos);
+        relayProblem = registrar.problem();
         return earliest(
                 findNanos,
                 measure(nowNanos),
@@ -516,11 +517,11 @@ public final class Prober implements PathSource {
     }
 
     private void publishVxlan(long nowNanos) {
-        shut = vxlan.shut(nowNanos);
+        vxlanBlocked = vxlan.blocked(nowNanos);
         Set<NodeId> open = vxlan.open();
-        if (!open.equals(takers)) {
-            takers = open;
-            onNews.run();
+        if (!open.equals(vxlanReachable)) {
+            vxlanReachable = open;
+            onChange.run();
         }
     }
 
@@ -554,14 +555,14 @@ public final class Prober implements PathSource {
 
     /// Sends a peer's questions. Returns false if none are due.
     private boolean ask(ProbedPeer peer, long nowNanos, long pauseNanos) {
-        List<Probe> questions = peer.questions(counter, nowNanos, pauseNanos);
-        counter += questions.size();
-        questions.forEach(question -> send(peer.endpoint(), question, peer));
+        List<Probe> requests = peer.requests(counter, nowNanos, pauseNanos);
+        counter += requests.size();
+        requests.forEach(request -> send(peer.endpoint(), request, peer));
         IpAddress to = peer.endpoint().address();
         boolean isNarrow = !to.isV4() && peer.mtu() > 0 && peer.mtu() < WIDE_MTU;
-        if (isNarrow && (!questions.isEmpty() || mtu(peer.id()) != peer.mtu())) {
+        if (isNarrow && (!requests.isEmpty() || mtu(peer.id()) != peer.mtu())) {
             Objects.requireNonNull(socket).fragment(to, peer.mtu());
         }
-        return !questions.isEmpty();
+        return !requests.isEmpty();
     }
 }

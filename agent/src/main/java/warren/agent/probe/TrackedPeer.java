@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import warren.agent.path.PeerEndpoints;
 import warren.agent.path.PeerPath;
-import warren.agent.path.Reach;
 import warren.cluster.node.BoundedMap;
 import warren.net.Endpoint;
 import warren.tunnel.relay.RelayOptions;
@@ -45,8 +45,8 @@ final class TrackedPeer {
 
     private final PeerPath path;
     private final long sinceNanos;
-    private PathFinder.Known known;
-    private Reach reach;
+    private PathFinder.Topology topology;
+    private PeerEndpoints reach;
     private Summary summary = Summary.NEW;
 
     /// Where the peer sees this node's datagrams come from, by the endpoint that they went to.
@@ -57,18 +57,18 @@ final class TrackedPeer {
 
     private @Nullable Endpoint seenByRelay;
 
-    TrackedPeer(PathFinder.Known known, Reach reach, long nowNanos) {
-        this.known = known;
+    TrackedPeer(PathFinder.Topology topology, PeerEndpoints reach, long nowNanos) {
+        this.topology = topology;
         this.reach = reach;
         this.sinceNanos = nowNanos;
-        this.path = new PeerPath(known.self().compareTo(reach.id()) < 0, this::kind, nowNanos);
+        this.path = new PeerPath(topology.self().compareTo(reach.id()) < 0, this::kind, nowNanos);
     }
 
     PeerPath path() {
         return path;
     }
 
-    Reach reach() {
+    PeerEndpoints reach() {
         return reach;
     }
 
@@ -80,8 +80,8 @@ final class TrackedPeer {
         return answering;
     }
 
-    void update(PathFinder.Known newKnown, Reach newReach, long nowNanos) {
-        known = newKnown;
+    void update(PathFinder.Topology newTopology, PeerEndpoints newReach, long nowNanos) {
+        topology = newTopology;
         if (!newReach.trusted().equals(reach.trusted())) {
             path.moved(nowNanos);
         }
@@ -102,7 +102,7 @@ final class TrackedPeer {
         if (reach.trusted().contains(at.address())) {
             return PeerPath.Kind.TRUSTED;
         }
-        return known.near().test(at.address()) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
+        return topology.near().test(at.address()) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
     }
 
     /// Records a reply, and returns whether the endpoint is new among those that answer.
@@ -136,7 +136,7 @@ final class TrackedPeer {
                         at,
                         relayed,
                         path.works(),
-                        outside == null || known.own().test(outside.address()) ? null : outside,
+                        outside == null || topology.own().test(outside.address()) ? null : outside,
                         at == null
                                 && !reach.relays().isEmpty()
                                 && nowNanos - sinceNanos < AWAITED_NANOS,

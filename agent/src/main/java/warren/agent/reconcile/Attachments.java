@@ -42,7 +42,7 @@ import warren.net.IpPrefix;
 /// is held until it is released, also where the agent ends in between.
 public final class Attachments {
     /// A claim is waited for one gossip round, seconds; this bounds all waiting for an address.
-    private static final Duration ADDRESS_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(15);
 
     /// Deleting a link takes tens of milliseconds, and a batch must end well within the time that
     /// callers wait for the loop.
@@ -68,7 +68,7 @@ public final class Attachments {
         String name = request.name();
         IpAddress address = reserve(name, netns, wanted);
         Container container =
-                plugIn(
+                attachLink(
                         () ->
                                 containers.attach(
                                         name,
@@ -76,16 +76,16 @@ public final class Attachments {
                                         netns,
                                         ifname,
                                         address,
-                                        reconciler.ways().mtu()));
+                                        reconciler.selectedPaths().mtu()));
         return new Attachment(
                 name,
                 container.address().toString(),
                 NodeNetwork.GATEWAY_IPV4.toString(),
-                reconciler.ways().mtu());
+                reconciler.selectedPaths().mtu());
     }
 
     /// Reserves an address for a container that is about to be plugged in; waits where a claim must
-    /// become known first. Without [#plugIn] the address is free again after a minute.
+    /// become known first. Without [#attachLink] the address is free again after a minute.
     ///
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(String name, Path netns, @Nullable IpPrefix wanted)
@@ -95,13 +95,13 @@ public final class Attachments {
 
     /// Makes a container's link, with the address reserved for it. Both are taken back where that
     /// fails, and once its namespace is gone.
-    public ContainerLink plugIn(
+    public ContainerLink attachLink(
             String name, ContainerNames names, Path netns, String ifname, IpAddress address)
             throws IOException {
         return reconciler.ask(
                 () -> {
                     Container container =
-                            plugIn(
+                            attachLink(
                                     () ->
                                             containers.attach(
                                                     name,
@@ -109,7 +109,7 @@ public final class Attachments {
                                                     netns,
                                                     ifname,
                                                     address,
-                                                    reconciler.ways().mtu()));
+                                                    reconciler.selectedPaths().mtu()));
                     try {
                         return containers.requireLink(container);
                     } catch (IOException e) {
@@ -206,7 +206,7 @@ public final class Attachments {
     ///
     /// @param netns where the container's namespace is, or will be
     public Container handOver(String key, Path netns) throws IOException {
-        return plugIn(() -> containers.handOver(key, netns, reconciler.ways().mtu()));
+        return attachLink(() -> containers.handOver(key, netns, reconciler.selectedPaths().mtu()));
     }
 
     /// Replaces the DNS names of the containers with these keys.
@@ -228,7 +228,7 @@ public final class Attachments {
     }
 
     private IpAddress await(Loop.Work<AddressPlan.Allocation> reserving) throws IOException {
-        long deadlineNanos = host.nanoTime() + ADDRESS_PATIENCE.toNanos();
+        long deadlineNanos = host.nanoTime() + ADDRESS_TIMEOUT.toNanos();
         while (true) {
             switch (reconciler.ask(() -> allocate(reserving))) {
                 case AddressPlan.Allocation.Given(IpAddress address) -> {
@@ -292,10 +292,10 @@ public final class Attachments {
     }
 
     private void requireTunnel() throws IOException {
-        if (reconciler.ways().mtu() == 0) { // the agent has just started
+        if (reconciler.selectedPaths().mtu() == 0) { // the agent has just started
             reconciler.passNow();
         }
-        if (reconciler.ways().mtu() == 0) {
+        if (reconciler.selectedPaths().mtu() == 0) {
             throw new RefusedException(
                     new Problem("the tunnel is not up yet" + reason(), "try again"));
         }
@@ -306,13 +306,13 @@ public final class Attachments {
         return now.isEmpty() ? "" : " (" + now.getFirst().line() + ")";
     }
 
-    private Container plugIn(Loop.Work<Container> plugging) throws IOException {
+    private Container attachLink(Loop.Work<Container> attaching) throws IOException {
         return reconciler.ask(
                 () -> {
                     requireTunnel();
-                    Container container = plugging.run();
+                    Container container = attaching.run();
                     try {
-                        reconciler.setGuard();
+                        reconciler.updateRuleset();
                     } catch (IOException e) {
                         containers.detach(container.name());
                         throw e;
@@ -322,9 +322,9 @@ public final class Attachments {
                 });
     }
 
-    /// Takes back the link and the address that [#plugIn] gave, and returns before the guard
+    /// Takes back the link and the address that [#attachLink] gave, and returns before the guard
     /// forgets them: no packet comes from a link that is gone.
-    public void unplug(String name) throws IOException {
+    public void detachLink(String name) throws IOException {
         reconciler.change(
                 () -> {
                     boolean _ = containers.detach(name);

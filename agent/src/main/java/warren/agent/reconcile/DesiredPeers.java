@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import warren.agent.member.Ownership;
 import warren.agent.path.Paths;
-import warren.agent.path.Way;
+import warren.agent.path.SelectedPath;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
-import warren.agent.tunnel.PeerWish;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -27,7 +27,7 @@ final class DesiredPeers {
     private static final int KEEPALIVE_SECONDS = 25;
 
     /// Has WireGuard try for a handshake at once where that is to show whose a key is.
-    private static final int ASKING_SECONDS = 5;
+    private static final int DISPUTED_KEEPALIVE_SECONDS = 5;
 
     private final TunnelKeys keys;
     private final KeyOwners owners;
@@ -65,15 +65,19 @@ final class DesiredPeers {
 
     /// The peers that the facts ask for.
     ///
-    /// @param ways to each expected member
-    List<PeerWish> wishes(Ownership facts, Map<NodeId, Way> ways, PublicKey ownKey, long nowNanos) {
+    /// @param selectedPaths to each expected member
+    List<DesiredPeer> compute(
+            Ownership facts,
+            Map<NodeId, SelectedPath> selectedPaths,
+            PublicKey ownKey,
+            long nowNanos) {
         keys.retain(facts.expected().stream().map(peer -> peer.record().identity()).toList());
-        List<PeerWish> wishes = new ArrayList<>();
+        List<DesiredPeer> peers = new ArrayList<>();
         for (Member member : owners.owning(facts.expected(), ownKey, nowNanos)) {
-            Way way = ways.get(member.id());
-            List<Endpoint> endpoints = way == null ? List.of() : way.endpoints();
-            wishes.add(
-                    new PeerWish(
+            SelectedPath selected = selectedPaths.get(member.id());
+            List<Endpoint> endpoints = selected == null ? List.of() : selected.endpoints();
+            peers.add(
+                    new DesiredPeer(
                             member.id(),
                             key(member),
                             keys.with(member.record(), quiet.contains(member.id()), nowNanos),
@@ -81,12 +85,12 @@ final class DesiredPeers {
                             endpoints,
                             keepalive(member)));
         }
-        return wishes;
+        return peers;
     }
 
     private int keepalive(Member member) {
-        if (owners.isOpen(key(member))) {
-            return ASKING_SECONDS;
+        if (owners.isUnresolved(key(member))) {
+            return DISPUTED_KEEPALIVE_SECONDS;
         }
         return paths.hasNat(member.id()) || resuming.contains(member.id()) ? KEEPALIVE_SECONDS : 0;
     }

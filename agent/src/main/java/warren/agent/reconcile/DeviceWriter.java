@@ -14,9 +14,9 @@ import warren.agent.config.AgentConfig;
 import warren.agent.path.EndpointTrials;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.PeerPlan;
-import warren.agent.tunnel.PeerWish;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.NodeId;
@@ -58,7 +58,7 @@ final class DeviceWriter {
     /// @return whether any peer was changed
     boolean write(
             PrivateKey privateKey,
-            List<PeerWish> wishes,
+            List<DesiredPeer> desiredPeers,
             DeviceState state,
             Map<NodeId, PeerState> byNode,
             Set<PublicKey> recreate,
@@ -70,7 +70,7 @@ final class DeviceWriter {
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);
         }
-        List<PeerConfig> peers = peerChanges(wishes, state.peers(), byNode, recreate, now);
+        List<PeerConfig> peers = peerChanges(desiredPeers, state.peers(), byNode, recreate, now);
         apply(change.withPeers(peers));
         if (!peers.isEmpty()) {
             LOG.log(
@@ -83,7 +83,7 @@ final class DeviceWriter {
     }
 
     private List<PeerConfig> peerChanges(
-            List<PeerWish> wishes,
+            List<DesiredPeer> desiredPeers,
             List<PeerState> actual,
             Map<NodeId, PeerState> byNode,
             Set<PublicKey> recreate,
@@ -104,7 +104,7 @@ final class DeviceWriter {
             }
         }
         changes.addAll(
-                PeerPlan.changes(wishes, kept, byNode, trials, tunnel.holdsEndpoints(), now));
+                PeerPlan.changes(desiredPeers, kept, byNode, trials, tunnel.holdsEndpoints(), now));
         if (!recreate.isEmpty()) {
             changes.add(PeerConfig.removal(PLACEHOLDER));
         }

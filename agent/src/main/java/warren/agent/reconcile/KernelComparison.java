@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Change;
+import warren.agent.kernel.DesiredState;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.Wish;
 import warren.linux.route.Link;
 
 /// Compares the desired state with the kernel's. Reading four sysctls per container is half the
@@ -23,7 +23,7 @@ final class KernelComparison {
     private static final int FULL_PERIOD_PASSES = 10;
 
     /// The desired state, if the last comparison found no difference and no event came since.
-    private @Nullable Wish verified;
+    private @Nullable DesiredState verified;
 
     private int shortPasses;
 
@@ -32,7 +32,7 @@ final class KernelComparison {
         verified = null;
     }
 
-    List<Change> changes(Wish desired, Snapshot actual, Kernel kernel) throws IOException {
+    List<Change> changes(DesiredState desired, Snapshot actual, Kernel kernel) throws IOException {
         if (desired.equals(verified) && ++shortPasses < FULL_PERIOD_PASSES) {
             Set<String> links =
                     actual.links().stream()
@@ -54,8 +54,8 @@ final class KernelComparison {
         return changes;
     }
 
-    private static Wish withoutSettings(Wish desired, Set<String> links) {
-        return new Wish(
+    private static DesiredState withoutSettings(DesiredState desired, Set<String> links) {
+        return new DesiredState(
                 desired.links(),
                 desired.settings().stream().filter(it -> !links.contains(it.link())).toList(),
                 desired.addresses(),

@@ -18,6 +18,7 @@ import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
+import warren.agent.kernel.DesiredState;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
@@ -25,9 +26,8 @@ import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.Wish;
 import warren.agent.member.Ownership;
-import warren.agent.path.Ways;
+import warren.agent.path.SelectedPaths;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.cluster.node.ClusterDescriptor;
@@ -57,7 +57,7 @@ final class KernelStep {
     /// Links of Docker's bridge, see [#isolate].
     private Set<Integer> isolatedPorts = Set.of();
 
-    private @Nullable Wish wish;
+    private @Nullable DesiredState desired;
 
     KernelStep(Reconciler.Parts parts, TunnelStep tunnel, VxlanStep vxlan) {
         this.parts = parts;
@@ -80,14 +80,14 @@ final class KernelStep {
 
     /// The guard comes first of all: what follows lets packets in. Where there is none, nothing is
     /// forwarded.
-    void guard(Snapshot snapshot) throws IOException {
+    void applyRuleset(Snapshot snapshot) throws IOException {
         try {
-            setGuard(snapshot);
+            updateRuleset(snapshot);
         } catch (IOException e) {
             Finding failure =
                     ProblemException.finding(
                             e, ProblemCode.RULESET_FAILED, "check that `nft` works");
-            if (!filter.isGuarded()) {
+            if (!filter.isRulesetLoaded()) {
                 for (Change change : KernelPlan.closed(snapshot)) {
                     kernel.apply(change);
                 }
@@ -104,13 +104,13 @@ final class KernelStep {
         }
     }
 
-    private void setGuard(Snapshot snapshot) throws IOException {
-        filter.guard(guardRules(snapshot));
+    private void updateRuleset(Snapshot snapshot) throws IOException {
+        filter.applyRuleset(ruleset(snapshot));
     }
 
     /// Has the guard know all containers now.
-    void setGuard() throws IOException {
-        setGuard(kernel.snapshot());
+    void updateRuleset() throws IOException {
+        updateRuleset(kernel.snapshot());
     }
 
     void openFirewall(Snapshot snapshot, List<Finding> found) {
@@ -128,21 +128,21 @@ final class KernelStep {
         }
     }
 
-    private NftRuleset guardRules(Snapshot snapshot) throws IOException {
+    private NftRuleset ruleset(Snapshot snapshot) throws IOException {
         var cluster = parts.node().cluster();
         return new NftRuleset(
                 tunnel.interfaceName(),
                 List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),
                 NodeAddress.nodes(cluster.id()),
-                containers.all().stream().map(this::pin).toList(),
-                Forwarding.borrowed(snapshot, kernel),
+                containers.all().stream().map(this::sourceFilter).toList(),
+                Forwarding.enabledByWarren(snapshot, kernel),
                 parts.prober().ports(parts.config().tunnelPort()),
                 vxlan.near(),
-                separate(cluster),
+                isolation(cluster),
                 parts.config().served());
     }
 
-    private NftRuleset.Isolation separate(ClusterDescriptor cluster) {
+    private NftRuleset.Isolation isolation(ClusterDescriptor cluster) {
         IpPrefix all = cluster.network().separate();
         List<IpPrefix> here =
                 containers.all().stream()
@@ -159,22 +159,23 @@ final class KernelStep {
     }
 
     /// A container whose address is another's by right may send nothing.
-    private NftRuleset.Pin pin(Container container) {
+    private NftRuleset.SourceFilter sourceFilter(Container container) {
         List<IpAddress> own = List.of(container.address(), containers.ipv6(container));
-        return new NftRuleset.Pin(
+        return new NftRuleset.SourceFilter(
                 container.hostInterface(), isolated.contains(container.name()) ? List.of() : own);
     }
 
     /// Sets links, addresses and routes.
     ///
     /// @param link the index of the tunnel's interface
-    void apply(Ownership facts, Ways ways, int link, List<Finding> found) throws IOException {
+    void apply(Ownership facts, SelectedPaths selectedPaths, int link, List<Finding> found)
+            throws IOException {
         Snapshot snapshot = kernel.snapshot();
         Link now = snapshot.link(link);
         if (now == null) {
             throw new IOException("the tunnel's interface has just gone");
         }
-        if (wish == null && parts.node().cluster().network().flat()) {
+        if (desired == null && parts.node().cluster().network().flat()) {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
         apply(
@@ -182,10 +183,10 @@ final class KernelStep {
                 found);
         removeStrayLinks(snapshot);
         isolate(snapshot, found);
-        Wish next = network(facts, ways, now, snapshot).wish();
+        DesiredState next = network(facts, selectedPaths, now, snapshot).desiredState();
         List<Change> changes = comparison.changes(next, snapshot, kernel);
-        boolean disturbed = !changes.isEmpty() && next.equals(wish);
-        wish = next;
+        boolean disturbed = !changes.isEmpty() && next.equals(desired);
+        desired = next;
         if (apply(changes, found) && disturbed) {
             LOG.log(
                     Level.INFO,
@@ -200,7 +201,7 @@ final class KernelStep {
     /// containers of separate networks could meet.
     private void isolate(Snapshot snapshot, List<Finding> found) {
         Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
-        if (bridge == null || separate(parts.node().cluster()).here().isEmpty()) {
+        if (bridge == null || isolation(parts.node().cluster()).here().isEmpty()) {
             return;
         }
         Set<Integer> ports = new HashSet<>();
@@ -229,7 +230,8 @@ final class KernelStep {
         return found.size() == before;
     }
 
-    private NodeNetwork network(Ownership facts, Ways ways, Link link, Snapshot snapshot) {
+    private NodeNetwork network(
+            Ownership facts, SelectedPaths selectedPaths, Link link, Snapshot snapshot) {
         var cluster = parts.node().cluster();
         List<NodeNetwork.Peer> peers =
                 facts.others().stream()
@@ -238,8 +240,8 @@ final class KernelStep {
                                         new NodeNetwork.Peer(
                                                 NodeAddress.of(cluster.id(), record.id()),
                                                 facts.overlayPrefixes(record),
-                                                ways.mtu(record.id()),
-                                                ways.vxlan(record.id())))
+                                                selectedPaths.mtu(record.id()),
+                                                selectedPaths.vxlan(record.id())))
                         .toList();
         List<IpAddress> host = new ArrayList<>();
         IpAddress own = containers.hostAddress();
@@ -250,7 +252,7 @@ final class KernelStep {
         return new NodeNetwork(
                 link,
                 vxlan.device(snapshot),
-                ways.mtu(),
+                selectedPaths.mtu(),
                 NodeAddress.nodes(cluster.id()),
                 NodeAddress.of(cluster.id(), parts.node().identity().id()),
                 List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import warren.agent.tunnel.PeerWish;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
@@ -53,7 +53,7 @@ final class KeySwitch {
     /// Applies the key changes that the device can make in place. [DeviceWriter] applies the rest.
     Result apply(
             PrivateKey key,
-            List<PeerWish> wishes,
+            List<DesiredPeer> desiredPeers,
             DeviceState state,
             Map<NodeId, PeerState> peers,
             Instant now,
@@ -61,25 +61,25 @@ final class KeySwitch {
         Map<NodeId, Handshake> next = new HashMap<>();
         Map<PublicKey, PublicKey> changes = new HashMap<>();
         Set<PublicKey> repeated = new HashSet<>();
-        for (PeerWish wish : wishes) {
-            PeerState peer = peers.get(wish.id());
-            Handshake handshake = awaited.get(wish.id());
-            if (peer != null && !peer.publicKey().equals(wish.publicKey())) {
-                changes.put(peer.publicKey(), wish.publicKey());
+        for (DesiredPeer desired : desiredPeers) {
+            PeerState peer = peers.get(desired.id());
+            Handshake handshake = awaited.get(desired.id());
+            if (peer != null && !peer.publicKey().equals(desired.publicKey())) {
+                changes.put(peer.publicKey(), desired.publicKey());
                 if (handshake != null || PeerState.isFresh(peer.lastHandshake(), now)) {
                     next.put(
-                            wish.id(),
+                            desired.id(),
                             new Handshake(
                                     nowNanos,
-                                    self.compareTo(wish.id()) < 0 ? LOWER_NANOS : HIGHER_NANOS));
+                                    self.compareTo(desired.id()) < 0 ? LOWER_NANOS : HIGHER_NANOS));
                 }
             } else if (peer != null && handshake != null && peer.lastHandshake() == null) {
                 if (handshake.dueNanos() - nowNanos > 0) {
-                    next.put(wish.id(), handshake);
+                    next.put(desired.id(), handshake);
                 } else if (handshake.timeoutNanos < LAST_NANOS) {
                     repeated.add(peer.publicKey());
                     changes.put(peer.publicKey(), peer.publicKey());
-                    next.put(wish.id(), new Handshake(nowNanos, 2 * handshake.timeoutNanos));
+                    next.put(desired.id(), new Handshake(nowNanos, 2 * handshake.timeoutNanos));
                 }
             }
         }

@@ -14,11 +14,11 @@ final class PassSchedule {
     /// How often it is asked whether what was tried works, and who does not answer.
     private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long BUSY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BUSY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// How often it is asked whether the guard stands: one question to the kernel, below 0.1 ms.
-    private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RULESET_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// News in a burst cause one pass, not hundreds.
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -44,7 +44,7 @@ final class PassSchedule {
 
     /// When the loop must run again.
     long dueNanos(long nowNanos) {
-        return earlierOf(nextPassNanos, nowNanos + GUARD_NANOS);
+        return earlierOf(nextPassNanos, nowNanos + RULESET_CHECK_NANOS);
     }
 
     /// Schedules a pass as soon as allowed and returns that time.
@@ -70,7 +70,7 @@ final class PassSchedule {
     /// Schedules the next check of the peers. Checks are frequent while packets flow, to detect a
     /// dead path early, but take at most a fiftieth of the time.
     void checkEnded(boolean busy, long tookNanos, long nowNanos) {
-        long pause = busy ? Math.clamp(50 * tookNanos, BUSY_LOOK_NANOS, TRIAL_NANOS) : TRIAL_NANOS;
+        long pause = busy ? Math.clamp(50 * tookNanos, BUSY_CHECK_NANOS, TRIAL_NANOS) : TRIAL_NANOS;
         nextCheckNanos = nowNanos + pause;
     }
 

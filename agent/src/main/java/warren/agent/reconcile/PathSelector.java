@@ -11,9 +11,9 @@ import warren.agent.container.Containers;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.member.Ownership;
 import warren.agent.path.Paths;
-import warren.agent.path.Reach;
-import warren.agent.path.Way;
-import warren.agent.path.Ways;
+import warren.agent.path.PeerEndpoints;
+import warren.agent.path.SelectedPath;
+import warren.agent.path.SelectedPaths;
 import warren.agent.probe.Prober;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -21,14 +21,14 @@ import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 
 /// Selects the path to each peer and the containers' MTU. Confined to the reconcile loop, except
-/// for [#ways].
+/// for [#selectedPaths].
 final class PathSelector {
     private static final Logger LOG = System.getLogger(PathSelector.class.getName());
 
     private final Paths paths;
     private final Prober prober;
     private final Containers containers;
-    private volatile Ways ways = Ways.NONE;
+    private volatile SelectedPaths selectedPaths = SelectedPaths.NONE;
 
     PathSelector(Paths paths, Prober prober, Containers containers) {
         this.paths = paths;
@@ -36,17 +36,17 @@ final class PathSelector {
         this.containers = containers;
     }
 
-    Ways ways() {
-        return ways;
+    SelectedPaths selectedPaths() {
+        return selectedPaths;
     }
 
     /// Containers may send what the widest way takes; routes say where less is taken.
     void select(NodeRecord own, Ownership facts, HostNetwork underlay, long nowNanos) {
-        Map<NodeId, Way> found = new HashMap<>();
-        List<Reach> reaches = new ArrayList<>();
+        Map<NodeId, SelectedPath> found = new HashMap<>();
+        List<PeerEndpoints> reaches = new ArrayList<>();
         Map<NodeId, IpAddress> near = new HashMap<>();
         for (Member member : facts.expected()) {
-            Reach reach = paths.reach(member, underlay, nowNanos);
+            PeerEndpoints reach = paths.reach(member, underlay, nowNanos);
             reaches.add(reach);
             IpAddress address = paths.near(member.record());
             if (address != null) {
@@ -55,11 +55,11 @@ final class PathSelector {
             found.put(member.id(), paths.to(member, reach, underlay, nowNanos));
         }
         prober.know(own.id(), own.content().relays(), reaches, near, underlay);
-        Ways next = Ways.of(found, HostNetwork.tunnelMtu(underlay.mtuOfLinks()));
-        if (next.mtu() != ways.mtu()) {
+        SelectedPaths next = SelectedPaths.of(found, HostNetwork.tunnelMtu(underlay.mtuOfLinks()));
+        if (next.mtu() != selectedPaths.mtu()) {
             LOG.log(Level.INFO, "mtu chosen mtu={0}", next.mtu());
             containers.resize(next.mtu());
         }
-        ways = next;
+        selectedPaths = next;
     }
 }

@@ -28,9 +28,9 @@ import warren.agent.loop.Loop;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Ownership;
 import warren.agent.names.Names;
-import warren.agent.path.PathNews;
+import warren.agent.path.PathSnapshot;
 import warren.agent.path.Paths;
-import warren.agent.path.Ways;
+import warren.agent.path.SelectedPaths;
 import warren.agent.probe.Prober;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.SavedNode;
@@ -56,12 +56,12 @@ public final class Reconciler {
     private static final Logger LOG = System.getLogger(Reconciler.class.getName());
 
     /// A pass may have to start the tunnel's process.
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     /// Two handshakes, 5 s apart, and the first packet after a join.
-    private static final Duration TUNNEL_PATIENCE = Duration.ofSeconds(8);
+    private static final Duration TUNNEL_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// What the reconciler works with.
     public record Parts(
@@ -102,7 +102,7 @@ public final class Reconciler {
     public Reconciler(Parts parts, TunnelStep tunnel, GossipLoop gossip) {
         this.parts = parts;
         this.host = parts.host();
-        this.loop = host.loop("reconcile", this::duty);
+        this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
         this.kernel = parts.kernel();
         this.filter = parts.filter();
@@ -131,7 +131,7 @@ public final class Reconciler {
     }
 
     public void stop() throws InterruptedException {
-        loop.stop(PATIENCE);
+        loop.stop(TIMEOUT);
         filter.close();
     }
 
@@ -165,8 +165,8 @@ public final class Reconciler {
     }
 
     /// How each peer is reached, as the last pass found it.
-    public Ways ways() {
-        return selector.ways();
+    public SelectedPaths selectedPaths() {
+        return selector.selectedPaths();
     }
 
     /// Blocks the calling thread; not for the loop.
@@ -181,7 +181,7 @@ public final class Reconciler {
 
     /// Runs a pass now and waits for it.
     public void passNow() throws IOException {
-        loop.call(() -> pass(host.nanoTime()), PATIENCE);
+        loop.call(() -> pass(host.nanoTime()), TIMEOUT);
     }
 
     /// Changes which subnets are trusted.
@@ -201,17 +201,17 @@ public final class Reconciler {
                                                             containers.claims(), subnets));
                     return secure(now, host.nanoTime());
                 },
-                PATIENCE);
+                TIMEOUT);
     }
 
     /// Asks something of what the loop owns.
     public <T> T ask(Loop.Work<T> work) throws IOException {
-        return loop.call(work, PATIENCE);
+        return loop.call(work, TIMEOUT);
     }
 
     /// Changes something of what the loop owns.
     public void change(Loop.Task work) throws IOException {
-        loop.run(work, PATIENCE);
+        loop.run(work, TIMEOUT);
     }
 
     /// The containers as the last pass or request left them.
@@ -233,15 +233,15 @@ public final class Reconciler {
     /// Waits until the tunnel to a member has come up, or its time for that is over: then
     /// `status` names the member.
     public void awaitTunnel(NodeRecord member) throws IOException {
-        long deadlineNanos = host.nanoTime() + TUNNEL_PATIENCE.toNanos();
+        long deadlineNanos = host.nanoTime() + TUNNEL_TIMEOUT.toNanos();
         while (host.nanoTime() - deadlineNanos < 0) {
-            change(() -> tunnel.look(host.instant()));
+            change(() -> tunnel.observePeers(host.instant()));
             var contact = contacts().get(member.id());
             Instant now = host.instant();
             if (contact != null && (contact.isConnected(now) || contact.isSilent(now))) {
                 return;
             }
-            pause(host.nanoTime() + LOOK_NANOS);
+            pause(host.nanoTime() + POLL_NANOS);
         }
     }
 
@@ -254,26 +254,26 @@ public final class Reconciler {
         return ask(tunnel::state);
     }
 
-    private long duty(long nowNanos) throws IOException {
+    private long onTimer(long nowNanos) throws IOException {
         if (schedule.isPassDue(nowNanos)
-                || !filter.isGuarded()
+                || !filter.isRulesetLoaded()
                 || tunnel.isReplacing()
                 || parts.keyRotation().needsPass(nowNanos)) {
             pass(nowNanos);
             schedule.checkEnded(parts.prober().isBusy(), 0, host.nanoTime());
         } else if (schedule.isCheckDue(nowNanos)) {
-            if (!filter.isOpen() || paths.hasNews()) {
+            if (!filter.isOpen() || paths.hasChanged()) {
                 pass(nowNanos);
             } else if (tunnel.isTrying(host.instant())) {
-                tunnel.again(host.instant(), nowNanos);
+                tunnel.reapply(host.instant(), nowNanos);
             } else {
-                tunnel.look(host.instant());
+                tunnel.observePeers(host.instant());
             }
             schedule.checkEnded(
                     parts.prober().isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }
         if (tunnel.handshakeDueNanos(nowNanos + 1) - nowNanos <= 0) {
-            tunnel.again(host.instant(), host.nanoTime());
+            tunnel.reapply(host.instant(), host.nanoTime());
         }
         return tunnel.handshakeDueNanos(schedule.dueNanos(nowNanos));
     }
@@ -313,7 +313,7 @@ public final class Reconciler {
             network.apply(Forwarding.on(before, kernel), found);
         }
         if (vxlan.prepare(before, nowNanos, found)) {
-            network.setGuard();
+            network.updateRuleset();
         }
         Link link = tunnel.ensure(before);
         // A link of that very snapshot: nothing was made.
@@ -322,31 +322,35 @@ public final class Reconciler {
         settle(nowNanos, found);
         publisher.publish(underlay);
         selector.select(gossip.view().own(), facts, underlay, nowNanos);
-        Ways ways = selector.ways();
-        tunnel.useSecrets(gossip.standing().secrets());
+        SelectedPaths selectedPaths = selector.selectedPaths();
+        tunnel.useSecrets(gossip.keyring().secrets());
         parts.keyRotation().advance(tunnel.contacts(), tunnel::useKey);
-        tunnel.apply(tunnel.wishes(facts, ways.all(), nowNanos), host.instant(), host.nanoTime());
+        tunnel.apply(
+                tunnel.desiredPeers(facts, selectedPaths.all(), nowNanos),
+                host.instant(),
+                host.nanoTime());
         parts.prober().keysApplied(gossip.view().own(), facts.expected());
         try {
-            containers.sweep(snapshot.links().stream().map(Link::name).toList(), ways.mtu());
+            containers.sweep(
+                    snapshot.links().stream().map(Link::name).toList(), selectedPaths.mtu());
         } catch (IOException e) { // a full disk must not keep the routes from being set
             found.add(ReconcileStatus.failure(e));
         }
         vxlan.upgrade(before);
-        network.apply(facts, ways, link.index(), found);
+        network.apply(facts, selectedPaths, link.index(), found);
     }
 
     /// Sees to it that nothing arrives or leaves unencrypted except what may.
     private Ownership secure(Snapshot before, long nowNanos) throws IOException {
         Ownership facts = Ownership.of(parts.node().cluster(), gossip.view());
-        vxlan.look(facts, before, publisher.endpoints(new HostNetwork(before)), nowNanos);
-        network.guard(before);
+        vxlan.update(facts, before, publisher.endpoints(new HostNetwork(before)), nowNanos);
+        network.applyRuleset(before);
         return facts;
     }
 
     /// Has the guard know all containers now. Called on the loop.
-    void setGuard() throws IOException {
-        network.setGuard();
+    void updateRuleset() throws IOException {
+        network.updateRuleset();
     }
 
     private void settle(long nowNanos, List<Finding> found) throws IOException {
@@ -375,8 +379,8 @@ public final class Reconciler {
     }
 
     /// What is known of the paths. Called from any thread.
-    public PathNews paths() {
-        return parts.prober().news();
+    public PathSnapshot paths() {
+        return parts.prober().snapshot();
     }
 
     /// Publishes this node's record between passes. Called on the loop.

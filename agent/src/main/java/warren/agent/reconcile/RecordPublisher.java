@@ -4,7 +4,7 @@ package warren.agent.reconcile;
 import java.util.List;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.member.GossipLoop;
-import warren.agent.path.PathNews;
+import warren.agent.path.PathSnapshot;
 import warren.agent.path.Paths;
 import warren.cluster.node.Claim;
 import warren.cluster.node.HostPort;
@@ -37,11 +37,11 @@ final class RecordPublisher {
         reachable = !endpoints.isEmpty();
         localSeeds = Paths.announced(List.of(), underlay, overlay, parts.config().joinPort());
         var claims = parts.containers().claims();
-        PathNews found = parts.prober().news();
+        PathSnapshot found = parts.prober().snapshot();
         gossip.publish(
                 content -> {
                     NodeContent next = content.withClaims(claims).withTrusted(trusted);
-                    if (!found.equals(PathNews.NONE)) { // nobody was asked yet
+                    if (!found.equals(PathSnapshot.NONE)) { // nobody was asked yet
                         next = next.withRelays(found.relays());
                     }
                     // Without any address for a moment, as while a link flaps, the old ones stay.
@@ -50,11 +50,12 @@ final class RecordPublisher {
     }
 
     List<HostPort> endpoints(HostNetwork underlay) {
-        List<HostPort> said = parts.settings().current().endpoints();
+        List<HostPort> configured = parts.settings().current().endpoints();
         return parts.paths()
                 .withOutside(
-                        said,
-                        Paths.announced(said, underlay, overlay, parts.config().tunnelPort()));
+                        configured,
+                        Paths.announced(
+                                configured, underlay, overlay, parts.config().tunnelPort()));
     }
 
     int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {

@@ -49,29 +49,29 @@ public final class TrustedSubnets {
                     "this machine has no address in " + subnet,
                     "name the LAN's own subnet, the same on all its nodes; `ip addr` shows it");
         }
-        List<IpPrefix> told = new ArrayList<>(settings.current().trusted());
-        told.remove(subnet);
+        List<IpPrefix> saved = new ArrayList<>(settings.current().trusted());
+        saved.remove(subnet);
         if (request.remove() && configured.contains(subnet)) {
             throw refused(
                     subnet + " is trusted by " + AgentConfig.FILE,
                     "remove it there, and restart the agent");
         }
         if (!request.remove() && !configured.contains(subnet)) {
-            told.add(subnet);
-            if (told.size() + configured.size() > NodeContent.MAX_TRUSTED) {
+            saved.add(subnet);
+            if (saved.size() + configured.size() > NodeContent.MAX_TRUSTED) {
                 throw refused(
                         "a node trusts at most " + NodeContent.MAX_TRUSTED + " subnets",
                         "remove one with `warren trust SUBNET --remove`");
             }
             int excess =
                     recordExcess.applyAsInt(
-                            Stream.concat(configured.stream(), told.stream()).distinct().toList());
+                            Stream.concat(configured.stream(), saved.stream()).distinct().toList());
             if (excess > 0 && !settings.current().trusted().contains(subnet)) {
                 throw refused(
                         RecordBudget.overflow("trusting " + subnet, excess), RecordBudget.REMEDY);
             }
         }
-        settings.save(settings.current().withTrusted(told));
+        settings.save(settings.current().withTrusted(saved));
         return all();
     }
 

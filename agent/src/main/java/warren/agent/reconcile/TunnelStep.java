@@ -11,10 +11,10 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.member.Ownership;
 import warren.agent.path.Paths;
-import warren.agent.path.Way;
+import warren.agent.path.SelectedPath;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.PeerWatch;
-import warren.agent.tunnel.PeerWish;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.ClusterId;
@@ -42,10 +42,10 @@ public final class TunnelStep {
     private final Paths paths;
     private final ObservedPeers observed;
     private final DesiredPeers desired;
-    private List<PeerWish> applied = List.of();
+    private List<DesiredPeer> applied = List.of();
 
     /// Whether the peers were seen that an earlier agent left.
-    private boolean hasLooked;
+    private boolean inspected;
 
     private final KeyOwners owners;
 
@@ -110,8 +110,8 @@ public final class TunnelStep {
         link.prepare(snapshot, privateKey);
         Tunnel.Found found = tunnel.ensure();
         desired.resume(found == Tunnel.Found.STARTED ? currentPeers() : Map.of());
-        if (!hasLooked) {
-            hasLooked = true;
+        if (!inspected) {
+            inspected = true;
             DeviceState state = tunnel.state();
             owners.inherit(state.peers());
             state.destroy();
@@ -126,13 +126,14 @@ public final class TunnelStep {
         return peers;
     }
 
-    List<PeerWish> wishes(Ownership facts, Map<NodeId, Way> ways, long nowNanos) {
-        return desired.wishes(facts, ways, ownKey, nowNanos);
+    List<DesiredPeer> desiredPeers(
+            Ownership facts, Map<NodeId, SelectedPath> selectedPaths, long nowNanos) {
+        return desired.compute(facts, selectedPaths, ownKey, nowNanos);
     }
 
     /// Whether members take turns with a key: only a pass gives the next its turn.
     boolean isUndecided() {
-        return owners.anyIsOpen();
+        return owners.anyIsUnresolved();
     }
 
     /// Keys that several members announce, in sentences. Called from any thread.
@@ -140,7 +141,7 @@ public final class TunnelStep {
         return owners.problems();
     }
 
-    /// Whether endpoints are on trial, which [#again] looks after between passes.
+    /// Whether endpoints are on trial, which [#reapply] looks after between passes.
     boolean isTrying(Instant now) {
         return paths.trials().isTrying()
                 || contacts().values().stream().anyMatch(contact -> contact.isSilent(now));
@@ -156,41 +157,41 @@ public final class TunnelStep {
     }
 
     /// Looks which peers have answered since the last look, and changes nothing.
-    void look(Instant now) throws IOException {
+    void observePeers(Instant now) throws IOException {
         DeviceState state = tunnel.state();
         observed.observe(state, now).forEach((id, peer) -> paths.trials().hear(id, peer, now));
         state.destroy();
     }
 
     /// Applies what the last pass wished once more.
-    void again(Instant now, long nowNanos) throws IOException {
+    void reapply(Instant now, long nowNanos) throws IOException {
         apply(applied, now, nowNanos);
     }
 
-    /// When [#again] has to check a handshake, or `latestNanos` if that is earlier.
+    /// When [#reapply] has to check a handshake, or `latestNanos` if that is earlier.
     long handshakeDueNanos(long latestNanos) {
         return keySwitch.dueNanos(latestNanos);
     }
 
     /// Applies the differences between what the device has and what it should have.
-    void apply(List<PeerWish> wishes, Instant now, long nowNanos) throws IOException {
-        applied = List.copyOf(wishes);
+    void apply(List<DesiredPeer> peersWanted, Instant now, long nowNanos) throws IOException {
+        applied = List.copyOf(peersWanted);
         DeviceState state = tunnel.state();
         try {
             owners.observe(state.peers());
             Map<NodeId, PeerState> peers = observed.observe(state, now);
             desired.observe(peers, now);
             KeySwitch.Result switched =
-                    keySwitch.apply(privateKey, wishes, state, peers, now, nowNanos);
+                    keySwitch.apply(privateKey, peersWanted, state, peers, now, nowNanos);
             boolean newKeys = switched.changed() || !Objects.equals(privateKey, state.privateKey());
             if (switched.changed()) {
                 state.destroy();
                 state = tunnel.state();
                 peers = observed.byNode(state);
             }
-            if (writer.write(privateKey, wishes, state, peers, switched.recreate(), now)
+            if (writer.write(privateKey, peersWanted, state, peers, switched.recreate(), now)
                     || newKeys) {
-                look(now); // new peers are asked at once
+                observePeers(now); // new peers are asked at once
             }
         } finally {
             state.destroy();

@@ -79,7 +79,7 @@ final class VxlanStep {
     /// later in the pass.
     ///
     /// @param announced where this node tells others to reach it
-    void look(Ownership facts, Snapshot snapshot, List<HostPort> announced, long nowNanos)
+    void update(Ownership facts, Snapshot snapshot, List<HostPort> announced, long nowNanos)
             throws IOException {
         ready = snapshot.link(VxlanDevice.NAME) != null;
         trust(SharedSubnets.own(subnets.all(), new HostNetwork(snapshot), announced), nowNanos);

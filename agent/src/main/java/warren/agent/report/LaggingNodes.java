@@ -3,8 +3,8 @@ package warren.agent.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import warren.agent.member.Keyring;
 import warren.agent.member.MembersView;
-import warren.agent.member.Standing;
 import warren.cluster.node.Member;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Epochs;
@@ -14,7 +14,7 @@ import warren.control.LaggingNode;
 public final class LaggingNodes {
     private LaggingNodes() {}
 
-    public static List<LaggingNode> of(Standing secrets, MembersView view) {
+    public static List<LaggingNode> of(Keyring secrets, MembersView view) {
         List<LaggingNode> lagging = new ArrayList<>();
         for (Member member : view.members()) {
             int missed = missed(secrets.epochs(), member.record().content().epochs());

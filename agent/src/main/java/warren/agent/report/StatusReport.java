@@ -20,9 +20,9 @@ import warren.agent.container.Container;
 import warren.agent.host.Host;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.member.GossipLoop;
+import warren.agent.member.Keyring;
 import warren.agent.member.Ownership;
 import warren.agent.member.SecretRotator;
-import warren.agent.member.Standing;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.store.SavedNode;
@@ -137,12 +137,12 @@ public final class StatusReport {
         }
     }
 
-    /// @param shut peers on trusted subnets that VXLAN does not reach
-    public List<Finding> shutToVxlan(Set<NodeId> shut) {
+    /// @param blocked peers on trusted subnets that VXLAN does not reach
+    public List<Finding> vxlanBlocked(Set<NodeId> blocked) {
         String names =
                 gossip.view().members().stream()
                         .filter(member -> member.state() == MemberState.ALIVE)
-                        .filter(member -> shut.contains(member.id()))
+                        .filter(member -> blocked.contains(member.id()))
                         .map(member -> member.record().name())
                         .sorted()
                         .collect(Collectors.joining(", "));
@@ -158,15 +158,15 @@ public final class StatusReport {
 
     private List<String> unencrypted() {
         return gossip.view().members().stream()
-                .filter(member -> reconciler.ways().isUnencrypted(member.id()))
+                .filter(member -> reconciler.selectedPaths().isUnencrypted(member.id()))
                 .map(member -> member.record().name())
                 .toList();
     }
 
     /// The number of the newest secret, and which nodes have it as far as this node knows.
     public SecretStatus secret() {
-        Standing standing = gossip.standing();
-        int tag = standing.newest().tag();
+        Keyring keyring = gossip.keyring();
+        int tag = keyring.newest().tag();
         List<SecretStatus.Waiting> waiting = new ArrayList<>();
         int alive = 0;
         for (Member member : gossip.view().members()) {
@@ -180,11 +180,11 @@ public final class StatusReport {
             }
         }
         List<NodeRef> evicted =
-                standing.evictions().stream()
+                keyring.evictions().stream()
                         .map(each -> new NodeRef(each.name(), each.evicted().toString()))
                         .distinct()
                         .toList();
-        return new SecretStatus(standing.newest().number(), alive + 1, waiting, evicted)
+        return new SecretStatus(keyring.newest().number(), alive + 1, waiting, evicted)
                 .withSchedule(secretRotator.status());
     }
 
@@ -297,7 +297,7 @@ public final class StatusReport {
                 age,
                 state == null ? 0 : state.rxBytes(),
                 state == null ? 0 : state.txBytes(),
-                reconciler.ways().mtu(record.id()),
+                reconciler.selectedPaths().mtu(record.id()),
                 texts(ownership.blocks(record)),
                 record.version(),
                 VersionReport.capabilities(record),
@@ -315,13 +315,13 @@ public final class StatusReport {
     }
 
     private String path(NodeId peer, boolean session, Map<NodeId, String> names) {
-        if (reconciler.ways().isUnencrypted(peer)) {
+        if (reconciler.selectedPaths().isUnencrypted(peer)) {
             return "vxlan";
         }
         if (!session) {
             return "none";
         }
-        NodeId relay = reconciler.ways().relay(peer);
+        NodeId relay = reconciler.selectedPaths().relay(peer);
         return relay == null
                 ? "direct"
                 : "relayed by " + names.getOrDefault(relay, relay.toString());

@@ -29,7 +29,8 @@ import warren.control.Finding;
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads
 /// write the same file: each file has one owner.
 ///
-/// It also keeps each file's content in memory, and restores removed or truncated files ([#mend]).
+/// It also keeps each file's content in memory, and restores removed or truncated files
+/// ([#repair]).
 /// They hold the node's identity, which would otherwise be lost at the next restart.
 public final class StateDirectory {
     private static final Logger LOG = System.getLogger(StateDirectory.class.getName());
@@ -179,7 +180,7 @@ public final class StateDirectory {
         }
     }
 
-    /// Creates a subdirectory if necessary. [#mend] does not restore its files.
+    /// Creates a subdirectory if necessary. [#repair] does not restore its files.
     public StateDirectory subdirectory(String name) throws IOException {
         try {
             Files.createDirectories(
@@ -206,7 +207,7 @@ public final class StateDirectory {
     /// Restores files that were removed or truncated, and checks that files can be written.
     ///
     /// @return what is wrong and what to do; null if all is well
-    public @Nullable Finding mend() {
+    public @Nullable Finding repair() {
         lock.lock();
         try {
             for (Map.Entry<String, byte[]> file : kept.entrySet()) {
@@ -251,9 +252,9 @@ public final class StateDirectory {
         return truncated;
     }
 
-    /// Wipes the contents kept in memory, so that [#mend] restores nothing. Call it before files
+    /// Wipes the contents kept in memory, so that [#repair] restores nothing. Call it before files
     /// may be replaced from outside.
-    public void letGo() {
+    public void clearCache() {
         lock.lock();
         try {
             kept.values().forEach(content -> Arrays.fill(content, (byte) 0));

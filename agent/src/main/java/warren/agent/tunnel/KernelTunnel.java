@@ -22,7 +22,8 @@ public final class KernelTunnel implements Tunnel {
     /// The device's kind, as `ip link` shows it.
     private static final String KIND = "wireguard";
 
-    /// For [#tryOut()]. One that is left behind carries our mark and goes with the first pass.
+    /// For [#checkSupport()]. One that is left behind carries our mark and goes with the first
+    /// pass.
     private static final String TRIAL = "warren-trial";
 
     private final Rtnetlink rtnetlink;
@@ -44,7 +45,7 @@ public final class KernelTunnel implements Tunnel {
     /// Makes a device and takes it away again, unless there is one of ours already.
     ///
     /// @throws IOException where this kernel makes none
-    public void tryOut() throws IOException {
+    public void checkSupport() throws IOException {
         wireguard();
         for (Link link : rtnetlink.links()) {
             if (KIND.equals(link.kind()) && Snapshot.isOurs(link)) {

@@ -109,13 +109,13 @@ public final class KeyOwners {
     }
 
     /// Whether several announce the key and none has proved yet that it is its own.
-    public boolean isOpen(PublicKey key) {
+    public boolean isUnresolved(PublicKey key) {
         List<Member> claimants = contested.get(key);
         return claimants != null && indexOf(proved.get(key), claimants) < 0;
     }
 
-    public boolean anyIsOpen() {
-        return contested.keySet().stream().anyMatch(this::isOpen);
+    public boolean anyIsUnresolved() {
+        return contested.keySet().stream().anyMatch(this::isUnresolved);
     }
 
     /// Whether the tunnel has the peer for another member than the one whose turn it is. It has to
@@ -168,17 +168,17 @@ public final class KeyOwners {
 
     private void report(List<Member> impostors) {
         List<Finding> found = new ArrayList<>();
-        impostors.forEach(each -> found.add(accusation(each, "this node")));
+        impostors.forEach(each -> found.add(disputeFinding(each, "this node")));
         contested.forEach(
                 (key, claimants) -> {
                     int owner = indexOf(proved.get(key), claimants);
                     if (owner < 0) {
-                        found.add(open(claimants));
+                        found.add(unresolved(claimants));
                         return;
                     }
                     for (Member each : claimants) {
                         if (!each.id().equals(claimants.get(owner).id())) {
-                            found.add(accusation(each, "node " + name(claimants.get(owner))));
+                            found.add(disputeFinding(each, "node " + name(claimants.get(owner))));
                         }
                     }
                 });
@@ -188,13 +188,13 @@ public final class KeyOwners {
         problems = List.copyOf(found);
     }
 
-    private static Finding accusation(Member impostor, String owner) {
+    private static Finding disputeFinding(Member impostor, String owner) {
         return ProblemCode.KEY_DISPUTED.of(
                 "node " + name(impostor) + " announces the WireGuard key of " + owner,
                 "run `warren evict " + impostor.id() + "`");
     }
 
-    private static Finding open(List<Member> claimants) {
+    private static Finding unresolved(List<Member> claimants) {
         return ProblemCode.KEY_DISPUTED.of(
                 "nodes "
                         + String.join(", ", claimants.stream().map(KeyOwners::name).toList())

@@ -38,7 +38,7 @@ public final class PeerPlan {
     /// @param byNode each node's peer in the device, which may still have its previous key
     /// @param holdsEndpoints see [Tunnel#holdsEndpoints]
     public static List<PeerConfig> changes(
-            List<PeerWish> wished,
+            List<DesiredPeer> desired,
             List<PeerState> actual,
             Map<NodeId, PeerState> byNode,
             EndpointTrials trials,
@@ -48,17 +48,17 @@ public final class PeerPlan {
         Map<PublicKey, PeerState> present = new HashMap<>();
         actual.forEach(peer -> present.put(peer.publicKey(), peer));
         Set<PublicKey> wanted = new HashSet<>();
-        wished.forEach(peer -> wanted.add(peer.publicKey()));
-        trials.begin(wished.stream().map(PeerWish::id).collect(Collectors.toSet()));
+        desired.forEach(peer -> wanted.add(peer.publicKey()));
+        trials.begin(desired.stream().map(DesiredPeer::id).collect(Collectors.toSet()));
 
         List<PeerConfig> changes = new ArrayList<>();
 
-        for (PeerWish wish : wished) {
-            PeerState state = present.get(wish.publicKey());
+        for (DesiredPeer peerWanted : desired) {
+            PeerState state = present.get(peerWanted.publicKey());
             if (state == null) {
-                changes.add(plan.addition(wish, byNode.get(wish.id())));
+                changes.add(plan.addition(peerWanted, byNode.get(peerWanted.id())));
             } else {
-                changes.addAll(plan.change(wish, state));
+                changes.addAll(plan.change(peerWanted, state));
             }
         }
         // Last, so that the allowed IPs of a peer with a new key are never unrouted.
@@ -70,42 +70,45 @@ public final class PeerPlan {
         return changes;
     }
 
-    private PeerConfig addition(PeerWish wish, @Nullable PeerState former) {
+    private PeerConfig addition(DesiredPeer peerWanted, @Nullable PeerState former) {
         Endpoint endpoint =
                 former == null
-                        ? trials.first(wish.id(), wish.candidates(), now)
-                        : trials.afterKeyChange(wish.id(), former, wish.candidates(), now);
-        return addition(wish, endpoint, trials.isAwaited(wish.id(), now));
+                        ? trials.first(peerWanted.id(), peerWanted.candidates(), now)
+                        : trials.afterKeyChange(
+                                peerWanted.id(), former, peerWanted.candidates(), now);
+        return addition(peerWanted, endpoint, trials.isAwaited(peerWanted.id(), now));
     }
 
     private static PeerConfig addition(
-            PeerWish wish, @Nullable Endpoint endpoint, boolean awaited) {
+            DesiredPeer peerWanted, @Nullable Endpoint endpoint, boolean awaited) {
         PeerConfig peer =
-                PeerConfig.of(wish.publicKey())
-                        .withPresharedKey(wish.presharedKey())
-                        .withAllowedIps(wish.allowedIps())
+                PeerConfig.of(peerWanted.publicKey())
+                        .withPresharedKey(peerWanted.presharedKey())
+                        .withAllowedIps(peerWanted.allowedIps())
                         .withPersistentKeepalive(
-                                awaited ? WAKING_KEEPALIVE : wish.persistentKeepalive());
+                                awaited ? WAKING_KEEPALIVE : peerWanted.persistentKeepalive());
         return endpoint == null ? peer : peer.withEndpoint(endpoint);
     }
 
-    private List<PeerConfig> change(PeerWish wish, PeerState state) {
-        PeerConfig nothing = PeerConfig.of(wish.publicKey()).updatingOnly();
+    private List<PeerConfig> change(DesiredPeer peerWanted, PeerState state) {
+        PeerConfig nothing = PeerConfig.of(peerWanted.publicKey()).updatingOnly();
         PeerConfig change = nothing;
-        if (!wish.presharedKey().equals(state.presharedKey())) {
-            change = change.withPresharedKey(wish.presharedKey());
+        if (!peerWanted.presharedKey().equals(state.presharedKey())) {
+            change = change.withPresharedKey(peerWanted.presharedKey());
         }
-        if (wish.persistentKeepalive() != state.persistentKeepalive()) {
-            change = change.withPersistentKeepalive(wish.persistentKeepalive());
+        if (peerWanted.persistentKeepalive() != state.persistentKeepalive()) {
+            change = change.withPersistentKeepalive(peerWanted.persistentKeepalive());
         }
-        List<IpPrefix> taken = without(state.allowedIps(), wish.allowedIps());
-        List<IpPrefix> given = without(wish.allowedIps(), state.allowedIps());
+        List<IpPrefix> taken = without(state.allowedIps(), peerWanted.allowedIps());
+        List<IpPrefix> given = without(peerWanted.allowedIps(), state.allowedIps());
         if (!taken.isEmpty() || !given.isEmpty()) {
             change = change.changingAllowedIps(taken, given);
         }
-        Endpoint endpoint = trials.next(wish.id(), state, wish.candidates(), now);
+        Endpoint endpoint = trials.next(peerWanted.id(), state, peerWanted.candidates(), now);
         if (endpoint != null && needsSession(endpoint, state)) {
-            return List.of(PeerConfig.removal(wish.publicKey()), addition(wish, endpoint, true));
+            return List.of(
+                    PeerConfig.removal(peerWanted.publicKey()),
+                    addition(peerWanted, endpoint, true));
         }
         if (endpoint != null) {
             change = change.withEndpoint(endpoint);

@@ -16,10 +16,10 @@ import warren.net.PublicKey;
 public final class PeerWatch {
     /// WireGuard answers every packet within 10 s (whitepaper, section 6.5). A peer whose tunnel
     /// was started anew does after 15 s, by a handshake of ours.
-    private static final Duration SESSION_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(20);
 
     /// Without a session a handshake is sent, and again after 5 s (section 6.4).
-    private static final Duration HANDSHAKE_PATIENCE = Duration.ofSeconds(6);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(6);
 
     private static final int KEEPALIVE_BYTES = 32;
 
@@ -28,21 +28,22 @@ public final class PeerWatch {
     private static final long KEEPALIVE_SECONDS = 25;
 
     /// The smallest message that is answered: a handshake initiation.
-    private static final int QUESTION_BYTES = 148;
+    private static final int INITIATION_BYTES = 148;
 
     /// What is known of the exchange with one peer. Immutable.
     ///
-    /// @param sinceNews when `rxBytes` was last found changed
+    /// @param lastReceived when `rxBytes` was last found changed
     /// @param txBytes what had been sent by then
-    /// @param asked when something was first sent that is unanswered; null where nothing is
+    /// @param unansweredSince when something was first sent that is unanswered; null where nothing
+    /// is
     /// @param trying since when the peer asks for a session and none comes about; null where it
     ///     does not. Its messages arrive here, and the answers do not reach it
     /// @param handshakeEndpoint the peer's endpoint when `lastHandshake` was first seen
     public record Contact(
             long rxBytes,
             long txBytes,
-            Instant sinceNews,
-            @Nullable Instant asked,
+            Instant lastReceived,
+            @Nullable Instant unansweredSince,
             @Nullable Instant trying,
             @Nullable Instant lastHandshake,
             @Nullable Endpoint handshakeEndpoint) {
@@ -50,11 +51,11 @@ public final class PeerWatch {
         /// Since when the peer does not answer; null where it does, or still has time to.
         public @Nullable Instant silentSince(Instant now) {
             boolean session = PeerState.isFresh(lastHandshake, now);
-            Duration patience = session ? SESSION_PATIENCE : HANDSHAKE_PATIENCE;
-            if (asked != null && !asked.plus(patience).isAfter(now)) {
-                return asked;
+            Duration timeout = session ? SESSION_TIMEOUT : HANDSHAKE_TIMEOUT;
+            if (unansweredSince != null && !unansweredSince.plus(timeout).isAfter(now)) {
+                return unansweredSince;
             }
-            return trying != null && !trying.plus(SESSION_PATIENCE).isAfter(now) ? trying : null;
+            return trying != null && !trying.plus(SESSION_TIMEOUT).isAfter(now) ? trying : null;
         }
 
         public boolean isSilent(Instant now) {
@@ -122,12 +123,12 @@ public final class PeerWatch {
                                 last == null ? null : last.trying,
                                 null,
                                 null);
-        Instant asked = since.asked;
-        if (asked == null) {
-            long seconds = Duration.between(since.sinceNews, now).toSeconds();
+        Instant unansweredSince = since.unansweredSince;
+        if (unansweredSince == null) {
+            long seconds = Duration.between(since.lastReceived, now).toSeconds();
             long keepalives = answers ? 1 + seconds / KEEPALIVE_SECONDS : 0;
             long unanswered = peer.txBytes() - since.txBytes - keepalives * KEEPALIVE_BYTES;
-            asked = unanswered >= QUESTION_BYTES ? now : null;
+            unansweredSince = unanswered >= INITIATION_BYTES ? now : null;
         }
         Instant trying = since.trying;
         if (PeerState.isFresh(handshake, now)) {
@@ -138,8 +139,8 @@ public final class PeerWatch {
         return new Contact(
                 since.rxBytes,
                 since.txBytes,
-                since.sinceNews,
-                asked,
+                since.lastReceived,
+                unansweredSince,
                 trying,
                 handshake,
                 session == null ? null : session.endpoint);

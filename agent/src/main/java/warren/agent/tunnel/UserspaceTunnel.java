@@ -29,7 +29,7 @@ public final class UserspaceTunnel implements Tunnel {
 
     /// How long one call waits for a process that starts. It goes on starting afterwards: a machine
     /// may be slow, and a second process would only make it slower.
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path socketDirectory;
     private final TunnelSupervisor supervisor;
@@ -45,7 +45,7 @@ public final class UserspaceTunnel implements Tunnel {
                 new ProcessStarter(launcher, System.getenv()),
                 socketDirectory,
                 errors,
-                PATIENCE);
+                TIMEOUT);
     }
 
     UserspaceTunnel(
@@ -53,7 +53,7 @@ public final class UserspaceTunnel implements Tunnel {
             ProcessStarter processes,
             Path socketDirectory,
             Path errors,
-            Duration patience) {
+            Duration timeout) {
         this.interfaceName = interfaceName;
 
         this.socketDirectory = socketDirectory;
@@ -65,7 +65,7 @@ public final class UserspaceTunnel implements Tunnel {
                         this::socketIdentity);
         this.supervisor =
                 new TunnelSupervisor(
-                        processes, stamp, this::interfaceName, socketDirectory, errors, patience);
+                        processes, stamp, this::interfaceName, socketDirectory, errors, timeout);
     }
 
     @Override

@@ -36,7 +36,7 @@ record Diagnosis(
     record Path(String kind, int mtu, boolean large, boolean container, List<Step> details) {}
 
     Explanation explain() {
-        Finding silence = health.causes().get(peer.suspect().member().id());
+        Finding silence = health.causes().get(peer.silentPeer().member().id());
         Finding cause = cause(silence);
         PathSide remote = peer.remote();
         Finding skew =
@@ -136,7 +136,7 @@ record Diagnosis(
     ///
     /// @param other the name of the node at the other end
     private List<Step> steps(PathSide side, String other) {
-        Finding silence = health.causes().get(peer.suspect().member().id());
+        Finding silence = health.causes().get(peer.silentPeer().member().id());
         List<Step> steps = new ArrayList<>(side.steps());
         if (silence != null && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(silence)) {
             return steps;

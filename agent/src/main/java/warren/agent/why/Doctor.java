@@ -31,19 +31,19 @@ import warren.tunnel.relay.RelayOptions;
 /// nothing. Thread-safe; blocks for some seconds.
 final class Doctor {
     /// How many members are asked how they see this node.
-    private static final int WITNESSES = 3;
+    private static final int SAMPLED_PEERS = 3;
 
-    private final Inquiries.Parts parts;
-    private final Questioner questioner;
+    private final Diagnostics.Parts parts;
+    private final DiagnosticClient client;
     private final Health health;
 
-    Doctor(Inquiries.Parts parts, Questioner questioner, Health health) {
+    Doctor(Diagnostics.Parts parts, DiagnosticClient client, Health health) {
         this.health = health;
         this.parts = parts;
-        this.questioner = questioner;
+        this.client = client;
     }
 
-    Explanation examine() throws IOException {
+    Explanation run() throws IOException {
         String here = parts.gossip().view().own().name();
         Assessment assessment = health.reassess();
         DoctorReport report = new DoctorReport(here);
@@ -69,13 +69,13 @@ final class Doctor {
         if (!report.has(ProblemCode.RULESET_OUTDATED)) {
             NftablesCheck.run(parts.filter(), report);
         }
-        List<Member> witnesses = questioner.connected().stream().limit(WITNESSES).toList();
+        List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
             boolean nat = parts.reconciler().paths().nat() != null;
-            ask(witnesses, Ask.KNOCK, nat ? null : Answers.NO_NAT, Step.class)
+            request(sampled, Ask.KNOCK, nat ? null : DiagnosticHandler.NO_NAT, Step.class)
                     .forEach(step -> report.add(ProblemCode.JOIN_PORT_BLOCKED, step));
         }
-        for (PathSide side : ask(witnesses, Ask.SIDE, null, PathSide.class)) {
+        for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
             report.add(
                     CheckResult.of(
                             "clock",
@@ -100,14 +100,15 @@ final class Doctor {
     }
 
     /// Asks other members about this node.
-    private <T extends Record & Message> List<T> ask(
+    private <T extends Record & Message> List<T> request(
             List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
         MemberQuestion request =
                 MemberQuestion.about(ask, parts.gossip().view().own().id().toString(), target);
         List<T> answers = new ArrayList<>();
-        for (Questioner.Answer answer : questioner.askAll(members, request, Examiner.ASK)) {
+        for (DiagnosticClient.Response response :
+                client.requestAll(members, request, PathExplainer.REQUEST_TIMEOUT)) {
             try {
-                answers.add(Message.read(type, answer.json()));
+                answers.add(Message.read(type, response.json()));
             } catch (IOException _) {
                 // A member of another version has no say.
             }
@@ -117,9 +118,9 @@ final class Doctor {
 
     /// Whether a NAT stands between this node and others, and who forwards to it then.
     private Step nat(String here) {
-        String nat = Lookout.nat(parts.reconciler().paths());
+        String nat = LocalChecks.nat(parts.reconciler().paths());
         if (nat == null) {
-            return questioner.connected().isEmpty()
+            return client.connected().isEmpty()
                     ? Step.unknown(here, "NAT", "no other node to test with")
                     : Step.good(here, "NAT", "no peer sees this node behind a NAT");
         }
@@ -147,19 +148,24 @@ final class Doctor {
     /// Whether VXLAN gets through, where it is in use.
     private List<Step> vxlan(String here) {
         List<Member> near =
-                questioner.connected().stream()
-                        .filter(member -> parts.reconciler().ways().isUnencrypted(member.id()))
-                        .limit(WITNESSES)
+                client.connected().stream()
+                        .filter(
+                                member ->
+                                        parts.reconciler()
+                                                .selectedPaths()
+                                                .isUnencrypted(member.id()))
+                        .limit(SAMPLED_PEERS)
                         .toList();
         MemberQuestion echo = MemberQuestion.about(Ask.ECHO, "", null);
         List<Step> steps = new ArrayList<>();
-        for (Questioner.Answer answer : questioner.askAll(near, echo, Examiner.ASK)) {
-            String name = answer.by().record().name();
+        for (DiagnosticClient.Response response :
+                client.requestAll(near, echo, PathExplainer.REQUEST_TIMEOUT)) {
+            String name = response.sender().record().name();
             steps.add(
                     step(
                             here,
                             "UDP 4789",
-                            isReached(answer)
+                            isReached(response)
                                     ? null
                                     : "VXLAN to "
                                             + name
@@ -171,11 +177,12 @@ final class Doctor {
     }
 
     /// Whether the node's address in the overlay network answers, which goes the way of containers.
-    private boolean isReached(Questioner.Answer answer) {
+    private boolean isReached(DiagnosticClient.Response response) {
         try {
-            String address = Message.read(ContainerStatus.class, answer.json()).address();
+            String address = Message.read(ContainerStatus.class, response.json()).address();
             return address.isEmpty()
-                    || parts.host().isAnswering(IpAddress.parse(address), Examiner.PING);
+                    || parts.host()
+                            .isAnswering(IpAddress.parse(address), PathExplainer.PING_TIMEOUT);
         } catch (IOException | IllegalArgumentException _) {
             return true; // a member of another version, which says nothing
         }
@@ -183,13 +190,15 @@ final class Doctor {
 
     private Step mtu(String here) {
         Member narrowest =
-                questioner.connected().stream()
-                        .min(Comparator.comparingInt(it -> parts.reconciler().ways().mtu(it.id())))
+                client.connected().stream()
+                        .min(
+                                Comparator.comparingInt(
+                                        it -> parts.reconciler().selectedPaths().mtu(it.id())))
                         .orElse(null);
         if (narrowest == null) {
             return Step.unknown(here, "MTU", "there is no path to measure");
         }
-        int mtu = parts.reconciler().ways().mtu(narrowest.id());
+        int mtu = parts.reconciler().selectedPaths().mtu(narrowest.id());
         String path = "the path MTU to " + narrowest.record().name() + " is " + mtu + " bytes";
         return step(
                 here,
@@ -199,6 +208,6 @@ final class Doctor {
                                 + " in the tunnel, too small for IPv6, so packets are fragmented; raise"
                                 + " the underlay MTU to 1360 or more"
                         : null,
-                path + (questioner.connected().size() > 1 ? ", the lowest of all paths" : ""));
+                path + (client.connected().size() > 1 ? ", the lowest of all paths" : ""));
     }
 }

@@ -26,13 +26,13 @@ import warren.control.RefusedException;
 final class PathMatrix {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
-    private final Inquiries.Parts parts;
-    private final Questioner questioner;
+    private final Diagnostics.Parts parts;
+    private final DiagnosticClient client;
     private final Health health;
 
-    PathMatrix(Inquiries.Parts parts, Questioner questioner, Health health) {
+    PathMatrix(Diagnostics.Parts parts, DiagnosticClient client, Health health) {
         this.parts = parts;
-        this.questioner = questioner;
+        this.client = client;
         this.health = health;
     }
 
@@ -48,18 +48,20 @@ final class PathMatrix {
                         .filter(each -> each.state().isListed() && each.state() != MemberState.DEAD)
                         .filter(each -> request.rows().contains(each.id().toString()))
                         .toList();
-        MemberQuestion question =
+        MemberQuestion message =
                 MemberQuestion.about(
                         MemberQuestion.Ask.PATHS, "", String.join(",", request.columns()));
         List<MatrixRow> rows = new ArrayList<>();
         if (request.rows().contains(localId())) {
             rows.add(localRow(request.columns()));
         }
-        for (Questioner.Answer answer : questioner.askAll(members, question, TIMEOUT)) {
+        for (DiagnosticClient.Response response : client.requestAll(members, message, TIMEOUT)) {
             try {
-                MatrixRow row = Message.read(MatrixRow.class, answer.json());
+                MatrixRow row = Message.read(MatrixRow.class, response.json());
                 // The sender decides whose row it is, so that no member can speak for another.
-                rows.add(new MatrixRow(answer.by().id().toString(), row.cells(), row.findings()));
+                rows.add(
+                        new MatrixRow(
+                                response.sender().id().toString(), row.cells(), row.findings()));
             } catch (MalformedJsonException _) {
                 // Counts as no reply: one member must not hide the other rows.
             }
@@ -68,7 +70,7 @@ final class PathMatrix {
     }
 
     /// @param columns comma-separated node IDs
-    MatrixRow answer(String columns) throws IOException {
+    MatrixRow handle(String columns) throws IOException {
         return localRow(List.of(columns.split(",", MatrixRequest.MAX_NODES)));
     }
 

@@ -27,20 +27,20 @@ final class PathPing {
 
     private final Host host;
     private final Reconciler reconciler;
-    private final Questioner questioner;
-    private final Examiner examiner;
+    private final DiagnosticClient client;
+    private final PathExplainer explainer;
 
-    PathPing(Host host, Reconciler reconciler, Questioner questioner, Examiner examiner) {
+    PathPing(Host host, Reconciler reconciler, DiagnosticClient client, PathExplainer explainer) {
         this.host = host;
         this.reconciler = reconciler;
-        this.questioner = questioner;
-        this.examiner = examiner;
+        this.client = client;
+        this.explainer = explainer;
     }
 
     /// @param own this node's name
     /// @param container an address on the peer; null for the peer itself
     PingReport ping(String own, Member peer, @Nullable IpAddress container) throws IOException {
-        PeerStatus status = examiner.status(peer);
+        PeerStatus status = explainer.status(peer);
         String path = status == null ? "none" : status.path();
         String name = peer.record().name();
         List<PingReport.Hop> hops = new ArrayList<>();
@@ -50,7 +50,7 @@ final class PathPing {
                         : hop(own, container.toString(), container));
         if (path.startsWith(RELAYED)) {
             String relay = path.substring(RELAYED.length());
-            Member by = questioner.find(member -> member.record().name().equals(relay));
+            Member by = client.find(member -> member.record().name().equals(relay));
             if (by != null) {
                 hops.add(hop(own, relay, by.address()));
                 hops.addAll(behind(by, peer));
@@ -60,14 +60,14 @@ final class PathPing {
                 name,
                 path,
                 status == null ? null : status.endpoint(),
-                reconciler.ways().mtu(peer.id()),
+                reconciler.selectedPaths().mtu(peer.id()),
                 hops);
     }
 
     private List<PingReport.Hop> behind(Member relay, Member peer) throws IOException {
-        MemberQuestion question = MemberQuestion.about(Ask.PING, peer.id().toString(), null);
-        byte[] answer = questioner.ask(relay, question, Examiner.ASK);
-        return answer == null ? List.of() : Message.read(PingReport.class, answer).hops();
+        MemberQuestion request = MemberQuestion.about(Ask.PING, peer.id().toString(), null);
+        byte[] response = client.request(relay, request, PathExplainer.REQUEST_TIMEOUT);
+        return response == null ? List.of() : Message.read(PingReport.class, response).hops();
     }
 
     private PingReport.Hop hop(String from, String to, IpAddress address) {
@@ -76,7 +76,7 @@ final class PathPing {
         while (sent < PINGS && sent - micros.size() < LOST) {
             long beforeNanos = host.nanoTime();
             sent++;
-            if (host.isAnswering(address, Examiner.PING)) {
+            if (host.isAnswering(address, PathExplainer.PING_TIMEOUT)) {
                 micros.add((host.nanoTime() - beforeNanos) / 1000);
             }
         }

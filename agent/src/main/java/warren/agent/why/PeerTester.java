@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.health.PeerEvidence;
 import warren.agent.health.PeerEvidence.Fact;
-import warren.agent.health.Suspect;
+import warren.agent.health.SilentPeer;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
@@ -59,37 +59,37 @@ final class PeerTester {
 
     private static final int SHORT_ID = 8;
 
-    private final Inquiries.Parts parts;
+    private final Diagnostics.Parts parts;
     private final Host host;
-    private final Questioner questioner;
+    private final DiagnosticClient client;
 
-    PeerTester(Inquiries.Parts parts, Questioner questioner) {
+    PeerTester(Diagnostics.Parts parts, DiagnosticClient client) {
         this.parts = parts;
         this.host = parts.host();
-        this.questioner = questioner;
+        this.client = client;
     }
 
-    List<PeerEvidence> testAll(List<Suspect> suspects) {
-        List<Later<PeerEvidence>> all =
-                suspects.stream().map(each -> questioner.begin(() -> test(each, null))).toList();
-        Later.await(host, all, Duration.ofSeconds(12)); // covers two calls to a stalled loop
+    List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
+        List<AsyncResult<PeerEvidence>> all =
+                silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
+        AsyncResult.await(host, all, Duration.ofSeconds(12)); // covers two calls to a stalled loop
         return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
     /// @param target a container that the peer should check too
-    PeerEvidence test(Suspect suspect, @Nullable IpAddress target) {
-        Member peer = suspect.member();
+    PeerEvidence test(SilentPeer silentPeer, @Nullable IpAddress target) {
+        Member peer = silentPeer.member();
         Set<Fact> facts = ConcurrentHashMap.newKeySet();
-        List<Later<?>> running = new ArrayList<>();
+        List<AsyncResult<?>> running = new ArrayList<>();
         running.add(
-                questioner.begin(
+                client.async(
                         () ->
-                                questioner.echoes(peer, 0, Examiner.PING)
+                                client.echoes(peer, 0, PathExplainer.PING_TIMEOUT)
                                         && facts.add(Fact.AGENT_REPLY)));
-        Later.await(host, running, QUICK);
-        Later<PathSide> direct = questioner.begin(() -> askSide(peer, target));
+        AsyncResult.await(host, running, QUICK);
+        AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
         running.add(direct);
-        Later<PathSide> forwarded = new Later<>();
+        AsyncResult<PathSide> forwarded = new AsyncResult<>();
         SharedAddresses shared = new SharedAddresses(parts.gossip().view(), peer);
         Set<String> unresolved = new ConcurrentSkipListSet<>();
         BooleanSupplier probe = null;
@@ -97,15 +97,15 @@ final class PeerTester {
         Finding detour = null;
         Finding secrets = null;
         try (Kernel kernel = host.openKernel()) {
-            addKnownFacts(suspect, facts);
+            addKnownFacts(silentPeer, facts);
             secrets = parts.rejoiner().explain(peer.id());
             if (!facts.contains(Fact.AGENT_REPLY)) {
                 running.add(
-                        questioner.begin(
+                        client.async(
                                 () ->
-                                        host.isAnswering(peer.address(), Examiner.PING)
+                                        host.isAnswering(peer.address(), PathExplainer.PING_TIMEOUT)
                                                 && facts.add(Fact.PING_REPLY)));
-                forwarded = questioner.begin(() -> askThroughOthers(peer));
+                forwarded = client.async(() -> askThroughOthers(peer));
                 running.add(forwarded);
                 probe = parts.prober().test(peer.id());
                 Snapshot snapshot = kernel.snapshot();
@@ -113,14 +113,14 @@ final class PeerTester {
                 detour = detour(kernel, snapshot, peer);
                 for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
                     if (!shared.isAnothers(at)) {
-                        running.add(questioner.begin(() -> facts.addAll(connect(at))));
+                        running.add(client.async(() -> facts.addAll(connect(at))));
                     }
                 }
                 for (HostPort at : peer.record().content().endpoints()) {
                     // A name whose lookup does not finish in time stays in the set.
                     if (!at.isLiteral() && unresolved.add(at.host())) {
                         running.add(
-                                questioner.begin(
+                                client.async(
                                         () -> resolves(at.host()) && unresolved.remove(at.host())));
                     }
                 }
@@ -128,7 +128,7 @@ final class PeerTester {
         } catch (IOException _) {
             // Fewer facts leave the cause unknown. A local check reports a stalled loop.
         }
-        Later.await(host, running, Examiner.ASK.plus(QUICK));
+        AsyncResult.await(host, running, PathExplainer.REQUEST_TIMEOUT.plus(QUICK));
         if (probe != null) {
             facts.add(probe.getAsBoolean() ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
         }
@@ -149,7 +149,7 @@ final class PeerTester {
                         .findFirst()
                         .orElse(parts.config().tunnelPort());
         return new PeerEvidence(
-                suspect,
+                silentPeer,
                 host.instant(),
                 handle(peer),
                 port,
@@ -162,17 +162,20 @@ final class PeerTester {
     }
 
     private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
-        return parse(questioner.ask(peer, sideRequest(target), Examiner.ASK));
+        return parse(client.request(peer, sideRequest(target), PathExplainer.REQUEST_TIMEOUT));
     }
 
     private @Nullable PathSide askThroughOthers(Member peer) {
         List<Member> others =
-                questioner.connected().stream()
+                client.connected().stream()
                         .filter(each -> !each.id().equals(peer.id()))
                         .limit(FORWARDERS)
                         .toList();
-        List<Questioner.Answer> answers =
-                questioner.askAll(others, sideRequest(null).by(peer.id().toString()), Examiner.ASK);
+        List<DiagnosticClient.Response> answers =
+                client.requestAll(
+                        others,
+                        sideRequest(null).by(peer.id().toString()),
+                        PathExplainer.REQUEST_TIMEOUT);
         return answers.isEmpty() ? null : parse(answers.getFirst().json());
     }
 
@@ -183,21 +186,21 @@ final class PeerTester {
                 target == null ? null : target.toString());
     }
 
-    private static @Nullable PathSide parse(byte @Nullable [] answer) {
+    private static @Nullable PathSide parse(byte @Nullable [] response) {
         try {
-            return answer == null ? null : Message.read(PathSide.class, answer);
+            return response == null ? null : Message.read(PathSide.class, response);
         } catch (MalformedJsonException _) {
             return null;
         }
     }
 
-    private void addKnownFacts(Suspect suspect, Set<Fact> facts) {
-        NodeRecord peer = suspect.member().record();
+    private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {
+        NodeRecord peer = silentPeer.member().record();
         PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
         if (contact != null
                 && contact.rxBytes() > 0
-                && contact.sinceNews().isAfter(suspect.since().plus(COUNTER_DELAY))
-                && contact.sinceNews().isAfter(host.instant().minus(SEND_INTERVAL))) {
+                && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))
+                && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL))) {
             facts.add(Fact.STILL_SENDING);
         }
         if (contact != null && PeerState.isFresh(contact.lastHandshake(), host.instant())) {
@@ -211,7 +214,7 @@ final class PeerTester {
             facts.add(Fact.BOTH_BEHIND_NAT);
         }
         if (Collections.disjoint(
-                parts.gossip().standing().epochs().stream().map(Epoch::tag).toList(),
+                parts.gossip().keyring().epochs().stream().map(Epoch::tag).toList(),
                 peer.content().epochs())) {
             facts.add(Fact.NO_COMMON_SECRET);
         }
@@ -224,10 +227,10 @@ final class PeerTester {
                         kernel,
                         peer.record().name(),
                         peer.record().content().endpoints(),
-                        parts.reconciler().ways().all().get(peer.id()));
+                        parts.reconciler().selectedPaths().all().get(peer.id()));
         return underlay != null
                 ? underlay
-                : Lookout.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
+                : LocalChecks.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
                         .finding();
     }
 

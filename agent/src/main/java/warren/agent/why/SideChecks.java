@@ -20,15 +20,15 @@ record SideChecks(
         String node,
         List<Finding> local,
         @Nullable String nat,
-        List<RouteTaken> routes,
-        List<ContainerSeen> containers) {
+        List<RouteLookup> routes,
+        List<ContainerState> containers) {
     /// The result travels in one datagram.
     private static final int MAX_FINDINGS = 4;
 
     /// Where the host sends packets for an address.
     ///
     /// @param link null if there is no route
-    record RouteTaken(String address, @Nullable String link, String expected) {
+    record RouteLookup(String address, @Nullable String link, String expected) {
         @Nullable Finding finding() {
             if (expected.equals(link)) {
                 return null;
@@ -48,7 +48,7 @@ record SideChecks(
     ///
     /// @param up whether its interface exists and is up
     /// @param answers whether it answers a ping from its own node
-    record ContainerSeen(String name, String address, String netns, boolean up, boolean answers) {
+    record ContainerState(String name, String address, String netns, boolean up, boolean answers) {
         String title() {
             return "container " + name + " (" + address + ")";
         }
@@ -88,9 +88,9 @@ record SideChecks(
             Stream.of(
                             containers.stream()
                                     .filter(each -> !each.up)
-                                    .map(ContainerSeen::finding),
-                            routes.stream().map(RouteTaken::finding),
-                            containers.stream().map(ContainerSeen::finding))
+                                    .map(ContainerState::finding),
+                            routes.stream().map(RouteLookup::finding),
+                            containers.stream().map(ContainerState::finding))
                     .flatMap(each -> each)
                     .filter(Objects::nonNull)
                     .findFirst()
@@ -124,7 +124,7 @@ record SideChecks(
             steps.add(Step.good(node, "NAT", nat));
         }
         containers.stream()
-                .filter(ContainerSeen::answers)
+                .filter(ContainerState::answers)
                 .forEach(
                         each ->
                                 steps.add(

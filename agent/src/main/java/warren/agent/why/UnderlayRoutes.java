@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
-import warren.agent.path.Way;
+import warren.agent.path.SelectedPath;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.control.Finding;
@@ -20,14 +20,14 @@ final class UnderlayRoutes {
     /// Returns null if there is a route, or if no address is known.
     ///
     /// @param advertised the endpoints in the peer's record
-    /// @param way adds the addresses of its host names, or of its relay
+    /// @param selected adds the addresses of its host names, or of its relay
     static @Nullable Finding problem(
-            Kernel kernel, String peer, List<HostPort> advertised, @Nullable Way way)
+            Kernel kernel, String peer, List<HostPort> advertised, @Nullable SelectedPath selected)
             throws IOException {
         Set<IpAddress> addresses = new LinkedHashSet<>();
         advertised.stream().filter(HostPort::isLiteral).forEach(at -> addresses.add(at.address()));
-        if (way != null) {
-            way.endpoints().forEach(at -> addresses.add(at.address()));
+        if (selected != null) {
+            selected.endpoints().forEach(at -> addresses.add(at.address()));
         }
         for (IpAddress address : addresses) {
             if (kernel.routeTo(address) != null) {

@@ -365,8 +365,8 @@ class HttpApiTest {
         }
 
         @Override
-        public CniAnswer cni(byte[] request) {
-            return new CniAnswer(
+        public CniResponse cni(byte[] request) {
+            return new CniResponse(
                     request.length == 0, new String(request, StandardCharsets.US_ASCII));
         }
     }

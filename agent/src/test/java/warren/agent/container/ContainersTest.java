@@ -33,21 +33,21 @@ import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Attaches and detaches containers with a [FakePlug] and real files. Time is a field.
+/// Attaches and detaches containers with a [FakeAttacher] and real files. Time is a field.
 class ContainersTest {
     private static final Path BLUE = Path.of("/run/netns/blue");
     private static final Path RED = Path.of("/run/netns/red");
 
     @TempDir Path directory;
 
-    private final FakePlug plug = new FakePlug();
+    private final FakeAttacher attacher = new FakeAttacher();
     private Containers containers;
     private long nowNanos = 1;
 
     @BeforeEach
     void start() throws IOException {
-        plug.add(BLUE.toString(), 100);
-        plug.add(RED.toString(), 200);
+        attacher.add(BLUE.toString(), 100);
+        attacher.add(RED.toString(), 200);
         containers = restarted();
         settle();
         nowNanos += 10_000_000_000L;
@@ -58,7 +58,7 @@ class ContainersTest {
         Container blue = attach("blue", BLUE, null);
         assertTrue(containers.claims().getFirst().prefix().contains(blue.address()));
         assertEquals(List.of(blue), List.copyOf(containers.all()));
-        assertEquals(1, plug.plugged.size());
+        assertEquals(1, attacher.attached.size());
     }
 
     @Test
@@ -82,7 +82,7 @@ class ContainersTest {
     void attachingTwiceChangesNothing() throws IOException {
         Container once = attach("blue", BLUE, null);
         assertEquals(once, attach("blue", BLUE, null));
-        assertEquals(1, plug.plugged.size());
+        assertEquals(1, attacher.attached.size());
     }
 
     @Test
@@ -95,11 +95,11 @@ class ContainersTest {
     @Test
     void aFailedAttachLeavesNothingBehind() throws IOException {
         IpAddress wanted = IpAddress.parse("10.100.0.3");
-        plug.broken = true;
+        attacher.broken = true;
         assertThrows(IOException.class, () -> attach("blue", BLUE, wanted));
         assertEquals(List.of(), List.copyOf(containers.all()));
-        assertTrue(plug.plugged.isEmpty());
-        plug.broken = false;
+        assertTrue(attacher.attached.isEmpty());
+        attacher.broken = false;
         assertEquals(wanted, attach("red", RED, wanted).address());
         assertEquals(1, restarted().all().size());
     }
@@ -108,7 +108,7 @@ class ContainersTest {
     void freesTheAddressIfTheNamespaceGoesBeforeAttaching() throws IOException {
         IpAddress wanted = IpAddress.parse("10.100.0.3");
         AddressPlan.Allocation _ = reserve("blue", BLUE, wanted);
-        plug.namespaces.remove(BLUE);
+        attacher.namespaces.remove(BLUE);
         assertThrows(
                 RefusedException.class,
                 () ->
@@ -143,7 +143,7 @@ class ContainersTest {
         attach("blue", BLUE, null);
         assertThrows(RefusedException.class, () -> attach("other", BLUE, null));
         assertEquals(1, containers.all().size());
-        assertEquals(1, plug.plugged.size());
+        assertEquals(1, attacher.attached.size());
     }
 
     @Test
@@ -153,7 +153,7 @@ class ContainersTest {
         assertFalse(containers.detach("blue"));
         assertFalse(containers.detach("never there"));
         assertTrue(containers.all().isEmpty());
-        assertTrue(plug.plugged.isEmpty());
+        assertTrue(attacher.attached.isEmpty());
         assertTrue(restarted().all().isEmpty());
     }
 
@@ -212,19 +212,19 @@ class ContainersTest {
     @Test
     void aContainerThatVanishedIsFreedByTheSweep() throws IOException {
         attach("blue", BLUE, null);
-        plug.add(BLUE.toString(), 101);
-        containers.sweep(plug.plugged, 1420);
+        attacher.add(BLUE.toString(), 101);
+        containers.sweep(attacher.attached, 1420);
         assertTrue(containers.all().isEmpty());
-        plug.namespaces.remove(RED);
+        attacher.namespaces.remove(RED);
         assertThrows(RefusedException.class, () -> attach("red", RED, null));
     }
 
     @Test
     void aContainerThatLostItsInterfaceGetsItBack() throws IOException {
         Container blue = attach("blue", BLUE, null);
-        plug.unplug(blue);
+        attacher.detach(blue);
         containers.sweep(List.of(), 1420);
-        assertTrue(plug.plugged.contains(blue.hostInterface()));
+        assertTrue(attacher.attached.contains(blue.hostInterface()));
         assertEquals(List.of(blue), List.copyOf(containers.all()));
     }
 
@@ -262,7 +262,7 @@ class ContainersTest {
     private Containers restarted() throws IOException {
         return new Containers(
                 StateDirectory.open(directory),
-                plug,
+                attacher,
                 new ClusterId(0x1122334455L),
                 OverlayNetwork.DEFAULT,
                 new NodeId(0xffff, -1), // the highest id: it loses ties between claims

@@ -54,7 +54,7 @@ final class FakeDocker implements DockerApi {
     }
 
     @Override
-    public Answer ask(String method, String path, String body) throws IOException {
+    public Response ask(String method, String path, String body) throws IOException {
         if (method.equals("POST")) {
             started.add(path);
         }
@@ -62,7 +62,7 @@ final class FakeDocker implements DockerApi {
         if (answer.isEmpty()) {
             throw new IOException("timed out");
         }
-        return new Answer(200, read(path, answer));
+        return new Response(200, read(path, answer));
     }
 
     /// Parses JSON that describes networks.

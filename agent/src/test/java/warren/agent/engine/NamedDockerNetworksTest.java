@@ -91,12 +91,12 @@ final class NamedDockerNetworksTest {
         }
 
         @Override
-        public DockerApi.Answer ask(String method, String path, String body) {
+        public DockerApi.Response ask(String method, String path, String body) {
             if (method.equals("GET")) {
-                return new DockerApi.Answer(200, FakeDocker.read(present.toString()));
+                return new DockerApi.Response(200, FakeDocker.read(present.toString()));
             }
             changes.add(method + " " + FakeDocker.read(body).path("Name").stringValue(path));
-            return new DockerApi.Answer(status, FakeDocker.read("{}"));
+            return new DockerApi.Response(status, FakeDocker.read("{}"));
         }
     }
 }

@@ -13,7 +13,7 @@ import warren.net.IpPrefix;
 class FirewallCommandsTest {
     private static String command(NftChain... chains) {
         return new FirewallCommands(List.of(chains), List.of())
-                .command(Allowance.forwarding(List.of(IpPrefix.parse("10.100.0.0/16"))));
+                .command(AcceptRule.forwarding(List.of(IpPrefix.parse("10.100.0.0/16"))));
     }
 
     @Test
@@ -39,7 +39,7 @@ class FirewallCommandsTest {
         var input = new NftChain("ip6", "filter", "INPUT", "input");
         var ufw4 = new NftChain("ip", "filter", "ufw-user-input", null);
         var ufw6 = new NftChain("ip6", "filter", "ufw6-user-input", null);
-        var wanted = Allowance.agents(IpPrefix.parse("fd00::/48"));
+        var wanted = AcceptRule.agents(IpPrefix.parse("fd00::/48"));
         assertEquals(
                 "ip6tables -I INPUT -s fd00::/48 -j ACCEPT",
                 new FirewallCommands(List.of(input, ufw4), List.of()).command(wanted));
@@ -63,10 +63,10 @@ class FirewallCommandsTest {
                 new FirewallCommands(
                         List.of(new NftChain("inet", "firewalld", "filter_INPUT", "input")),
                         List.of());
-        assertTrue(firewalld.usesDefaultZone(Allowance.inbound(1)));
-        assertFalse(firewalld.usesDefaultZone(Allowance.agents(Rulesets.FULL.nodes())));
+        assertTrue(firewalld.usesDefaultZone(AcceptRule.inbound(1)));
+        assertFalse(firewalld.usesDefaultZone(AcceptRule.agents(Rulesets.FULL.nodes())));
         assertFalse(
-                new FirewallCommands(List.of(), List.of()).usesDefaultZone(Allowance.inbound(1)));
+                new FirewallCommands(List.of(), List.of()).usesDefaultZone(AcceptRule.inbound(1)));
     }
 
     @Test

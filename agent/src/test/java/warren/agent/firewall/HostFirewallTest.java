@@ -116,23 +116,23 @@ class HostFirewallTest {
         HostFirewall firewall = new HostFirewall();
         run(iptables + " -P FORWARD DROP");
         String before = run(iptables + " -S");
-        firewall.doubt();
+        firewall.invalidate();
         firewall.open(RULES);
         String opened = run(iptables + " -S");
         assertEquals(RULES, opened.lines().filter(rule -> rule.contains("-A WARREN ")).toList());
-        assertTrue(firewall.standsInLegacy());
+        assertTrue(firewall.isInstalledInLegacy());
 
         for (String change : List.of("-F FORWARD", "-D WARREN 1", "-A FORWARD -j WARREN")) {
             run(iptables + " " + change);
-            assertEquals(!iptables.contains("legacy"), firewall.standsInLegacy());
-            firewall.doubt();
+            assertEquals(!iptables.contains("legacy"), firewall.isInstalledInLegacy());
+            firewall.invalidate();
             firewall.open(RULES);
             assertEquals(opened, run(iptables + " -S"), change);
         }
         run(iptables + " -A FORWARD -j REJECT");
         run(iptables + " -I FORWARD -j DROP"); // as dockerd puts its own chains first when it
         // starts
-        firewall.doubt();
+        firewall.invalidate();
         firewall.open(RULES);
         List<String> forward = run(iptables + " -S FORWARD").lines().toList();
         assertEquals("-A FORWARD -j WARREN", forward.get(1));

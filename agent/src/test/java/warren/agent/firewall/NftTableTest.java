@@ -81,7 +81,7 @@ class NftTableTest {
     void loadsOnlyWhenTheRulesChange() throws IOException {
         inNamespace(
                 table -> {
-                    assertEquals(Set.of(), table.tryOut());
+                    assertEquals(Set.of(), table.checkSupport());
                     assertEquals("", nft("list ruleset"));
                     assertFalse(table.isIntact());
                     table.set(Rulesets.FULL);
@@ -179,7 +179,7 @@ class NftTableTest {
         inNamespace(
                 table -> {
                     reject(syntax);
-                    assertEquals(expected, table.tryOut());
+                    assertEquals(expected, table.checkSupport());
                     table.set(Rulesets.FULL);
                     assertEquals(expected, table.missing());
                     assertTrue(nft("list ruleset").contains("10.100.4.2"));
@@ -195,7 +195,8 @@ class NftTableTest {
         inNamespace(
                 table -> {
                     reject(syntax);
-                    String message = assertThrows(IOException.class, table::tryOut).getMessage();
+                    String message =
+                            assertThrows(IOException.class, table::checkSupport).getMessage();
                     assertTrue(
                             message.contains(option) && !message.contains("install nftables"),
                             message);

@@ -32,14 +32,14 @@ final class Rulesets {
     }
 
     static NftRuleset with(Set<Use> used) {
-        var pins =
+        var sourceFilters =
                 List.of(
-                        new NftRuleset.Pin(
+                        new NftRuleset.SourceFilter(
                                 "wr01",
                                 List.of(
                                         IpAddress.parse("10.100.4.2"),
                                         IpAddress.parse("fd22::a64:402"))),
-                        new NftRuleset.Pin("wr02", List.of()));
+                        new NftRuleset.SourceFilter("wr02", List.of()));
         var senders =
                 List.of(
                         sender("192.0.2.2", "10.100.8.0/26", "10.100.8.3/32"),
@@ -53,7 +53,7 @@ final class Rulesets {
                 "tunnel", // a keyword of nft
                 prefixes("10.100.0.0/16", "fd22::/48"),
                 IpPrefix.parse("fd11:0:7::/48"),
-                used.contains(Use.CONTAINERS) ? pins : List.of(),
+                used.contains(Use.CONTAINERS) ? sourceFilters : List.of(),
                 used.contains(Use.BORROWED) ? List.of("eth0", "$drop;}#") : List.of(),
                 new NftRuleset.Ports(51820, 40000, used.contains(Use.RELAY) ? 40001 : 0),
                 used.contains(Use.VXLAN) ? senders : List.of(),

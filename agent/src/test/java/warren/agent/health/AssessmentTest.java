@@ -60,7 +60,7 @@ class AssessmentTest {
             List<String> unresolved,
             NodeRecord successor) {
         return new PeerEvidence(
-                new Suspect(peer, NOW.minusSeconds(silentSeconds)),
+                new SilentPeer(peer, NOW.minusSeconds(silentSeconds)),
                 NOW,
                 peer.record().name(),
                 51820,
@@ -81,7 +81,7 @@ class AssessmentTest {
         Connections connections =
                 new Connections(
                         new PeerCount(connected + silent.size(), connected, 0),
-                        silent.stream().map(PeerEvidence::suspect).toList());
+                        silent.stream().map(PeerEvidence::silentPeer).toList());
         return Assessment.of(
                         List.of(new CheckResult("x", "fine", findings(local))),
                         connections,
@@ -180,10 +180,10 @@ class AssessmentTest {
     void aSecondOutageStartsAfterTheLastAnswer() {
         Member peer = member(1, MemberState.DEAD);
         Connections before =
-                new Connections(new PeerCount(1, 0, 0), List.of(new Suspect(peer, NOW)));
+                new Connections(new PeerCount(1, 0, 0), List.of(new SilentPeer(peer, NOW)));
         assertEquals(before, before.after(Map.of(peer.id(), NOW.minusSeconds(9))));
         assertEquals(
-                List.of(new Suspect(peer, NOW.plusSeconds(9))),
+                List.of(new SilentPeer(peer, NOW.plusSeconds(9))),
                 before.after(Map.of(peer.id(), NOW.plusSeconds(9))).silent());
     }
 
@@ -239,6 +239,6 @@ class AssessmentTest {
                         NOW,
                         7_000_000_000L);
         assertEquals(new PeerCount(3, 1, 1), found.count());
-        assertEquals(List.of(new Suspect(all.get(1), NOW.minusSeconds(7))), found.silent());
+        assertEquals(List.of(new SilentPeer(all.get(1), NOW.minusSeconds(7))), found.silent());
     }
 }

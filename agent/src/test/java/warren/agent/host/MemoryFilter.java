@@ -44,7 +44,7 @@ public final class MemoryFilter implements PacketFilter {
     public String render() {
         StringBuilder text = new StringBuilder();
         if (rules != null) {
-            for (NftRuleset.Pin pin : rules.containers()) {
+            for (NftRuleset.SourceFilter pin : rules.containers()) {
                 text.append("guard ").append(pin.link()).append(" may send as ");
                 text.append(words(pin.addresses())).append('\n');
             }
@@ -61,7 +61,7 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public Set<NftFeature> tryOut() {
+    public Set<NftFeature> checkSupport() {
         return missing;
     }
 
@@ -76,7 +76,7 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public void guard(NftRuleset wanted) throws IOException {
+    public void applyRuleset(NftRuleset wanted) throws IOException {
         if (refusal != null) {
             throw new IOException(refusal);
         }
@@ -88,7 +88,7 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public boolean isGuarded() {
+    public boolean isRulesetLoaded() {
         return certain;
     }
 

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.FakePlug;
-import warren.agent.container.Plug;
+import warren.agent.container.Attacher;
+import warren.agent.container.FakeAttacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.firewall.PacketFilter;
@@ -48,13 +48,13 @@ public final class MemoryHost implements Host {
     private final IpAddress address;
     private final FakeKernel kernel = new FakeKernel();
     private final FakeTunnel tunnel = new FakeTunnel(kernel);
-    private final FakePlug plug = new FakePlug(kernel);
+    private final FakeAttacher plug = new FakeAttacher(kernel);
     private final MemoryFilter filter = new MemoryFilter(kernel);
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
 
-    private @Nullable JoinDoor door;
+    private @Nullable JoinHandler door;
     private boolean losesWelcomes;
     private boolean portTaken;
     private boolean portCheckFails;
@@ -93,7 +93,7 @@ public final class MemoryHost implements Host {
         return filter;
     }
 
-    public FakePlug containers() {
+    public FakeAttacher containers() {
         return plug;
     }
 
@@ -123,8 +123,8 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Loop loop(String name, Loop.Duty duty) {
-        return new SteppedLoop(network.time(), duty);
+    public Loop loop(String name, Loop.TimerHandler timerHandler) {
+        return new SteppedLoop(network.time(), timerHandler);
     }
 
     @Override
@@ -133,7 +133,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public RecordJudge judge(ClusterId cluster) {
+    public RecordJudge recordVerifier(ClusterId cluster) {
         return network.judge(cluster);
     }
 
@@ -153,7 +153,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Plug openPlug() {
+    public Attacher openAttacher() {
         return plug;
     }
 
@@ -216,7 +216,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public boolean isAnswering(IpAddress to, Duration patience) {
+    public boolean isAnswering(IpAddress to, Duration timeout) {
         return network.answers(this, to);
     }
 
@@ -226,7 +226,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public void sendStray(IpAddress to) {}
+    public void sendNewFlow(IpAddress to) {}
 
     @Override
     public ProbeSocket openProbes(ProbeSocket.Receiver receiver) {
@@ -288,7 +288,7 @@ public final class MemoryHost implements Host {
 
     /// Opens a connection to this host's join port.
     JoinConnection accept(IpAddress source) throws IOException {
-        JoinDoor open = door;
+        JoinHandler open = door;
         if (open == null) {
             throw new ConnectException("Connection refused");
         }
@@ -315,7 +315,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Closeable listen(int port, JoinDoor by) throws IOException {
+    public Closeable listen(int port, JoinHandler by) throws IOException {
         if (portTaken) {
             throw new IOException("cannot listen for joins on TCP " + port + ": taken");
         }

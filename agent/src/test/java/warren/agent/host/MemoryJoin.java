@@ -11,14 +11,14 @@ import warren.net.IpAddress;
 
 /// A connection to a member in the same JVM. The member answers during the newcomer's `write`.
 final class MemoryJoin implements JoinConnection {
-    private final JoinDoor door;
+    private final JoinHandler door;
     private final IpAddress source;
     private final boolean losesWelcome;
     private final JoinResponder responder;
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
 
     /// @param losesWelcome whether the answer to a newcomer that was installed is lost
-    MemoryJoin(JoinDoor door, IpAddress source, boolean losesWelcome) {
+    MemoryJoin(JoinHandler door, IpAddress source, boolean losesWelcome) {
         this.door = door;
         this.source = source;
         this.losesWelcome = losesWelcome;

@@ -12,7 +12,7 @@ import warren.agent.loop.Loop;
 /// exception in a task ends the test.
 final class SteppedLoop implements Loop {
     private final VirtualTime time;
-    private final Duty duty;
+    private final TimerHandler timerHandler;
     private final Queue<Task> queue = new ArrayDeque<>();
     private boolean running;
     private boolean stopped;
@@ -22,9 +22,9 @@ final class SteppedLoop implements Loop {
     /// The time of the next planned step. Steps planned for another time do nothing.
     private long plannedNanos = Long.MAX_VALUE;
 
-    SteppedLoop(VirtualTime time, Duty duty) {
+    SteppedLoop(VirtualTime time, TimerHandler timerHandler) {
         this.time = time;
-        this.duty = duty;
+        this.timerHandler = timerHandler;
     }
 
     @Override
@@ -35,7 +35,7 @@ final class SteppedLoop implements Loop {
     }
 
     @Override
-    public void stop(Duration patience) {
+    public void stop(Duration timeout) {
         running = false;
         stopped = true;
     }
@@ -60,7 +60,7 @@ final class SteppedLoop implements Loop {
     }
 
     @Override
-    public <T> T call(Work<T> work, Duration patience) throws IOException {
+    public <T> T call(Work<T> work, Duration timeout) throws IOException {
         if (!running) {
             throw new IOException("the agent is stopping or overloaded");
         }
@@ -92,7 +92,7 @@ final class SteppedLoop implements Loop {
         plannedNanos = Long.MAX_VALUE;
         if (running && !busy) {
             drain();
-            runDuty();
+            runTimer();
             plan();
         }
     }
@@ -103,10 +103,10 @@ final class SteppedLoop implements Loop {
         }
     }
 
-    private void runDuty() {
+    private void runTimer() {
         if (dueNanos <= time.now()) {
             dueNanos = time.now() + TimeUnit.SECONDS.toNanos(1);
-            run(() -> dueNanos = duty.run(time.now()));
+            run(() -> dueNanos = timerHandler.run(time.now()));
         }
     }
 

@@ -51,7 +51,8 @@ class ForwardingTest {
                         + " sysctl IPV6_ACCEPT_RA eth0 = 2, sysctl IPV6_ACCEPT_RA eth1 = 2,"
                         + " sysctl IPV6_FORWARDING all = 1]",
                 on());
-        assertEquals(List.of("eth0", "eth1"), Forwarding.borrowed(kernel.snapshot(), kernel));
+        assertEquals(
+                List.of("eth0", "eth1"), Forwarding.enabledByWarren(kernel.snapshot(), kernel));
         Forwarding.off(kernel.snapshot(), kernel).forEach(kernel::apply);
         assertEquals("[]", settings());
     }
@@ -64,7 +65,7 @@ class ForwardingTest {
         }
         String before = settings();
         assertEquals(before, on());
-        assertEquals(List.of(), Forwarding.borrowed(kernel.snapshot(), kernel));
+        assertEquals(List.of(), Forwarding.enabledByWarren(kernel.snapshot(), kernel));
         Forwarding.off(kernel.snapshot(), kernel).forEach(kernel::apply);
         assertEquals(before, settings());
     }

@@ -251,7 +251,7 @@ class NodeNetworkTest {
     }
 
     private List<Change> changes(NodeNetwork network) throws IOException {
-        return KernelPlan.changes(network.wish(), kernel.snapshot(), kernel);
+        return KernelPlan.changes(network.desiredState(), kernel.snapshot(), kernel);
     }
 
     private NodeNetwork network(List<String> remote, boolean container) {

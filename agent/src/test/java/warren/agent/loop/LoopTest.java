@@ -17,30 +17,29 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class LoopTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long LONG_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private Loop loop;
 
     @AfterEach
     void stop() throws InterruptedException {
-        loop.stop(PATIENCE);
+        loop.stop(TIMEOUT);
         assertFalse(loop.offer(() -> {}));
         assertTrue(
                 Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().equals("loop-under-test")));
     }
 
-    private void start(Loop.Duty duty) {
-        loop = new ThreadLoop("loop-under-test", duty);
+    private void start(Loop.TimerHandler timerHandler) {
+        loop = new ThreadLoop("loop-under-test", timerHandler);
         loop.start();
     }
 
     @Test
     void workRunsOnTheLoopAndItsResultComesBack() throws IOException {
         start(now -> now + LONG_NANOS);
-        assertEquals(
-                "loop-under-test", loop.call(() -> Thread.currentThread().getName(), PATIENCE));
+        assertEquals("loop-under-test", loop.call(() -> Thread.currentThread().getName(), TIMEOUT));
     }
 
     @Test
@@ -54,7 +53,7 @@ class LoopTest {
                                         () -> {
                                             throw new IOException("no");
                                         },
-                                        PATIENCE));
+                                        TIMEOUT));
         assertEquals("no", e.getMessage());
         assertThrows(
                 IllegalStateException.class,
@@ -63,8 +62,8 @@ class LoopTest {
                                 () -> {
                                     throw new IllegalStateException("bug");
                                 },
-                                PATIENCE));
-        assertEquals(5, loop.call(() -> 5, PATIENCE));
+                                TIMEOUT));
+        assertEquals(5, loop.call(() -> 5, TIMEOUT));
     }
 
     @Test
@@ -100,6 +99,6 @@ class LoopTest {
     @Test
     void workOnTheLoopMayCallTheLoop() throws IOException {
         start(now -> now + LONG_NANOS);
-        assertEquals(7, loop.call(() -> loop.call(() -> 7, PATIENCE), PATIENCE));
+        assertEquals(7, loop.call(() -> loop.call(() -> 7, TIMEOUT), TIMEOUT));
     }
 }

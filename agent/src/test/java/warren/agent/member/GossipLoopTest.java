@@ -87,7 +87,7 @@ class GossipLoopTest {
     }
 
     private void admit(KnownNode node) throws IOException {
-        gossip.admit(node, gossip.standing().newest().tag());
+        gossip.admit(node, gossip.keyring().newest().tag());
     }
 
     @Test
@@ -157,7 +157,7 @@ class GossipLoopTest {
         assertEquals(2, saved.size());
         resumed = loop();
         resumed.start();
-        resumed.admit(new KnownNode(gone, MemberState.DEAD, 3), resumed.standing().newest().tag());
+        resumed.admit(new KnownNode(gone, MemberState.DEAD, 3), resumed.keyring().newest().tag());
         boolean stays =
                 resumed.view().members().stream()
                         .anyMatch(
@@ -244,6 +244,6 @@ class GossipLoopTest {
         public void secretDue(NodeRecord holder, int under) {}
 
         @Override
-        public void installed(NodeId newcomer, IpAddress source) {}
+        public void installed(NodeId joiner, IpAddress source) {}
     }
 }

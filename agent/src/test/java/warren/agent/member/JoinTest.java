@@ -48,7 +48,7 @@ class JoinTest {
     private final SecureRandom random = new SecureRandom();
     private final Host host = new LinuxHost(new FakeTunnel());
     private final SavedNode member = TestNodes.node("member", 1);
-    private final SavedNode newcomer = TestNodes.node("newcomer", 2);
+    private final SavedNode joiner = TestNodes.node("newcomer", 2);
     private final List<String> installed = new ArrayList<>();
     private GossipLoop gossip;
     private Closeable listener;
@@ -79,7 +79,7 @@ class JoinTest {
 
     @Test
     void aNewcomerIsInstalledBeforeTheAnswerAndLearnsAllNodes() throws IOException {
-        JoinDialer.Welcome welcome = dialer(newcomer).join(List.of(seed), _ -> newcomer.own());
+        JoinDialer.Welcome welcome = dialer(joiner).join(List.of(seed), _ -> joiner.own());
         assertEquals(List.of("newcomer from 127.0.0.1"), installed);
         assertEquals(TestNodes.DESCRIPTOR, welcome.joined().cluster());
         assertEquals(member.own(), welcome.joined().responder());
@@ -95,21 +95,21 @@ class JoinTest {
         HostPort closed = new HostPort("127.0.0.1", freePort());
         List<Long> reads = new ArrayList<>();
         JoinDialer.Welcome _ =
-                dialer(newcomer)
+                dialer(joiner)
                         .join(
                                 List.of(closed, seed),
                                 above -> {
                                     reads.add(above);
-                                    return newcomer.own();
+                                    return joiner.own();
                                 });
         assertEquals(List.of(0L), reads);
     }
 
     @Test
     void aNewcomerIsSavedBeforeTheAnswer() throws IOException {
-        JoinDialer.Welcome _ = dialer(newcomer).join(List.of(seed), _ -> newcomer.own());
+        JoinDialer.Welcome _ = dialer(joiner).join(List.of(seed), _ -> joiner.own());
         SavedNode saved = new NodeFiles(StateDirectory.open(directory)).load();
-        assertEquals(List.of(new KnownNode(newcomer.own(), MemberState.ALIVE, 1)), saved.others());
+        assertEquals(List.of(new KnownNode(joiner.own(), MemberState.ALIVE, 1)), saved.others());
     }
 
     @Test
@@ -119,12 +119,12 @@ class JoinTest {
                         host,
                         TestNodes.CLUSTER,
                         TestNodes.secret(),
-                        newcomer.identity(),
+                        joiner.identity(),
                         network -> "not in " + network);
         IOException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
-                        () -> dialer.join(List.of(seed), _ -> newcomer.own()));
+                        () -> dialer.join(List.of(seed), _ -> joiner.own()));
         assertEquals("not in 10.100.0.0/16", e.getMessage());
         assertEquals(List.of(), gossip.view().members());
         assertEquals(List.of(), installed);
@@ -137,11 +137,11 @@ class JoinTest {
                         host,
                         TestNodes.CLUSTER,
                         ClusterSecret.random(new Random(5)),
-                        newcomer.identity());
+                        joiner.identity());
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
-                        () -> dialer.join(List.of(seed), _ -> newcomer.own()));
+                        () -> dialer.join(List.of(seed), _ -> joiner.own()));
         assertEquals(1, String.valueOf(e.getMessage()).lines().count());
         assertEquals(List.of(), installed);
         assertEquals(List.of(), gossip.view().members());
@@ -153,7 +153,7 @@ class JoinTest {
         try (Closeable _ = host.listen(evicted.port(), desk(false))) {
             assertThrows(
                     JoinDialer.NotJoinedException.class,
-                    () -> dialer(newcomer).join(List.of(evicted), _ -> newcomer.own()));
+                    () -> dialer(joiner).join(List.of(evicted), _ -> joiner.own()));
         }
         assertEquals(List.of(), installed);
         assertEquals(List.of(), gossip.view().members());
@@ -162,15 +162,15 @@ class JoinTest {
     @Test
     void skipsDeadSeedsAndNamesThemIfAllAreDead() throws IOException {
         HostPort dead = new HostPort("127.0.0.1", freePort());
-        JoinDialer dialer = dialer(newcomer);
+        JoinDialer dialer = dialer(joiner);
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
-                        () -> dialer.join(List.of(dead), _ -> newcomer.own()));
+                        () -> dialer.join(List.of(dead), _ -> joiner.own()));
         assertTrue(String.valueOf(e.getMessage()).contains(dead.toString()), e.getMessage());
         assertEquals(
                 member.own(),
-                dialer.join(List.of(dead, seed), _ -> newcomer.own()).joined().responder());
+                dialer.join(List.of(dead, seed), _ -> joiner.own()).joined().responder());
     }
 
     @Test
@@ -179,21 +179,21 @@ class JoinTest {
             HostPort never = new HostPort("127.0.0.1", silent.getLocalPort());
             assertThrows(
                     JoinDialer.NotJoinedException.class,
-                    () -> dialer(newcomer).join(List.of(never), _ -> newcomer.own()));
+                    () -> dialer(joiner).join(List.of(never), _ -> joiner.own()));
         }
     }
 
     @Test
     void aNodeThatStartsFromOldStateSignsANewerRecordAndGetsIn() throws IOException {
-        JoinDialer dialer = dialer(newcomer);
-        JoinDialer.Welcome _ = dialer.join(List.of(seed), _ -> newer(newcomer, 5));
+        JoinDialer dialer = dialer(joiner);
+        JoinDialer.Welcome _ = dialer.join(List.of(seed), _ -> newer(joiner, 5));
         List<Long> asked = new ArrayList<>();
         JoinDialer.Welcome _ =
                 dialer.join(
                         List.of(seed),
                         above -> {
                             asked.add(above);
-                            return above == 0 ? newcomer.own() : newer(newcomer, above + 1);
+                            return above == 0 ? joiner.own() : newer(joiner, above + 1);
                         });
         assertEquals(List.of(0L, 5L), asked);
     }
@@ -223,7 +223,7 @@ class JoinTest {
         assertEquals(List.of(), gossip.view().members(), "seed " + fixed);
         assertEquals(
                 member.own(),
-                dialer(newcomer).join(List.of(seed), _ -> newcomer.own()).joined().responder());
+                dialer(joiner).join(List.of(seed), _ -> joiner.own()).joined().responder());
     }
 
     @Test
@@ -231,7 +231,7 @@ class JoinTest {
         byte[] captured;
         try (RecordingProxy proxy = new RecordingProxy(seed.port())) {
             HostPort through = new HostPort("127.0.0.1", proxy.port());
-            JoinDialer.Welcome _ = dialer(newcomer).join(List.of(through), _ -> newcomer.own());
+            JoinDialer.Welcome _ = dialer(joiner).join(List.of(through), _ -> joiner.own());
             captured = proxy.sentByClient();
         }
         assertEquals(1, installed.size());
@@ -257,7 +257,7 @@ class JoinTest {
             }
             assertEquals(
                     member.own(),
-                    dialer(newcomer).join(List.of(seed), _ -> newcomer.own()).joined().responder());
+                    dialer(joiner).join(List.of(seed), _ -> joiner.own()).joined().responder());
         } finally {
             for (Socket socket : silent) {
                 socket.close();
@@ -298,8 +298,8 @@ class JoinTest {
     }
 
     /// @param isMember whether the answering member still belongs to the cluster
-    private JoinDesk desk(boolean isMember) {
-        return new JoinDesk(
+    private JoinServer desk(boolean isMember) {
+        return new JoinServer(
                 host,
                 member,
                 gossip,

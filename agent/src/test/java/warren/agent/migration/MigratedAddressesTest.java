@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.container.Containers;
-import warren.agent.container.FakePlug;
+import warren.agent.container.FakeAttacher;
 import warren.agent.store.StateDirectory;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
@@ -44,7 +44,7 @@ final class MigratedAddressesTest {
     private Containers open(boolean flat) throws IOException {
         return new Containers(
                 StateDirectory.open(directory),
-                new FakePlug(null),
+                new FakeAttacher(null),
                 new ClusterId(1),
                 new OverlayNetwork(OverlayNetwork.DEFAULT.prefix(), flat),
                 identity.id(),

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.Agent;
-import warren.agent.api.CniAnswer;
+import warren.agent.api.CniResponse;
 import warren.agent.container.ContainerLink;
 import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
@@ -72,7 +72,7 @@ class CniPluginTest extends PluginTest {
         }
 
         JsonNode succeed() {
-            CniAnswer answer = answer(configuration.toString());
+            CniResponse answer = answer(configuration.toString());
             String text = answer.json();
             assertTrue(answer.isDone(), text);
             return text.isEmpty() ? json("{}") : json(text);
@@ -84,7 +84,7 @@ class CniPluginTest extends PluginTest {
         }
 
         void fail(String input, int code, String... words) {
-            CniAnswer answer = answer(input);
+            CniResponse answer = answer(input);
             String text = answer.json();
             assertFalse(answer.isDone(), text);
             assertEquals(code, json(text).path("code").intValue(), text);
@@ -93,7 +93,7 @@ class CniPluginTest extends PluginTest {
             }
         }
 
-        private CniAnswer answer(String input) {
+        private CniResponse answer(String input) {
             StringBuilder request = new StringBuilder();
             variables.forEach((name, value) -> request.append(name + "=" + value + "\0"));
             request.append('\0').append(input);

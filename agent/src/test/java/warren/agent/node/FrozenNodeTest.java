@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.container.Containers;
-import warren.agent.container.FakePlug;
+import warren.agent.container.FakeAttacher;
 import warren.agent.container.Lease;
 import warren.agent.invitation.Redeemer;
 import warren.agent.store.NodeFiles;
@@ -52,7 +52,7 @@ final class FrozenNodeTest {
     void reportsWhatTheEarlierReleaseReported() throws IOException {
         agent.configure("secret-rotation = 90d\n");
         agents.pass(Duration.ofSeconds(1));
-        NodeAnswers node = agent.daemon().node();
+        NodeApiHandler node = agent.daemon().node();
 
         assertEquals(reported("/invitations/0"), json(node.invitations().list().getFirst()));
         assertEquals(reported("/networks/networks"), json(node.networks().list()).get("networks"));
@@ -79,7 +79,7 @@ final class FrozenNodeTest {
         Containers containers =
                 new Containers(
                         files.directory(),
-                        new FakePlug(null),
+                        new FakeAttacher(null),
                         node.cluster().id(),
                         node.cluster().network(),
                         node.identity().id(),

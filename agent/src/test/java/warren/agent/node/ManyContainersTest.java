@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.container.FakePlug;
+import warren.agent.container.FakeAttacher;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
@@ -31,7 +31,7 @@ class ManyContainersTest {
 
     @AutoClose private Agents agents;
     private Agent node;
-    private FakePlug plug;
+    private FakeAttacher plug;
 
     /// The versions of `containers.json` that were on disk while links were deleted.
     private final Set<String> versions = new HashSet<>();

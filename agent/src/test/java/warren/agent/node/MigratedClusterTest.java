@@ -148,7 +148,7 @@ final class MigratedClusterTest {
         }
     }
 
-    private NodeAnswers node(String name) throws IOException {
+    private NodeApiHandler node(String name) throws IOException {
         return nodes.get(name).daemon().node();
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
-import warren.agent.api.CniAnswer;
+import warren.agent.api.CniResponse;
 import warren.control.ContainerStatus;
 
 /// What netavark and Podman write to a plugin, and what they read. The machine is in memory.
@@ -28,20 +28,20 @@ class NetavarkPluginTest extends PluginTest {
         agent.host().containers().add(NETNS, 1);
     }
 
-    private CniAnswer call(String subcommand, String input) {
+    private CniResponse call(String subcommand, String input) {
         String request = "CNI_COMMAND=" + subcommand + "\0CNI_NETNS=" + NETNS + "\0\0" + input;
         return agent.daemon().cni(request.getBytes(StandardCharsets.UTF_8));
     }
 
     private String succeed(String subcommand, String input) {
-        CniAnswer answer = call(subcommand, input);
+        CniResponse answer = call(subcommand, input);
         assertTrue(answer.isDone(), answer.json());
         return answer.json();
     }
 
     /// @param words that the message has to contain
     private void fail(String subcommand, String input, String words) {
-        CniAnswer answer = call(subcommand, input);
+        CniResponse answer = call(subcommand, input);
         JsonNode error = JsonMapper.shared().readTree(answer.json());
         assertEquals(List.of("error"), List.copyOf(error.propertyNames()));
         assertTrue(error.path("error").stringValue().contains(words), answer.json());

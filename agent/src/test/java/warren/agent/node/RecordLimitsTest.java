@@ -65,7 +65,7 @@ final class RecordLimitsTest {
     void aFullRecordRefusesAddressesAndTrustButStillRotates() throws IOException {
         Agents.Agent a = agents.new Agent("a");
         a.daemon().init(new InitRequest("a", null, endpoints(190)));
-        NodeAnswers node = a.daemon().node();
+        NodeApiHandler node = a.daemon().node();
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         assertTooLong(
                 () -> {

@@ -48,7 +48,7 @@ class PathsTest {
                         }
 
                         @Override
-                        public boolean takesVxlan(NodeId peer) {
+                        public boolean isVxlanReachable(NodeId peer) {
                             return open;
                         }
                     },
@@ -65,7 +65,7 @@ class PathsTest {
     @Test
     void bothTrustTheSubnetAndWireGuardHasFoundThePeerThere() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
-        assertInstanceOf(Way.Direct.class, way(peer, LATER), "nothing was heard yet");
+        assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER), "nothing was heard yet");
         hear(peer, "10.0.0.2");
         assertEquals("10.0.0.2", remote(peer));
     }
@@ -75,7 +75,7 @@ class PathsTest {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
         hear(peer, "10.0.0.2");
         open = false;
-        assertInstanceOf(Way.Direct.class, way(peer, LATER));
+        assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
         assertEquals(IpAddress.parse("10.0.0.2"), paths.near(peer.record()));
     }
 
@@ -83,7 +83,7 @@ class PathsTest {
     void aPeerMaySendBeforeThisNodeDoes() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2", "192.0.2.2");
         hear(peer, "10.0.0.2");
-        assertInstanceOf(Way.Direct.class, way(peer, 1), "it may not know yet");
+        assertInstanceOf(SelectedPath.Direct.class, selected(peer, 1), "it may not know yet");
         assertEquals(IpAddress.parse("10.0.0.2"), paths.near(peer.record()));
     }
 
@@ -93,7 +93,7 @@ class PathsTest {
         for (String heard : List.of("192.0.2.2", "198.51.100.7")) {
             Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "192.0.2.2", "10.0.0.2");
             hear(peer, heard);
-            assertInstanceOf(Way.Direct.class, way(peer, LATER));
+            assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
             assertNull(paths.near(peer.record()));
         }
     }
@@ -104,7 +104,7 @@ class PathsTest {
         paths.sentTo(peer.id(), IpAddress.parse("10.0.0.2"));
         assertEquals("10.0.0.2", remote(peer));
         hear(peer, "192.0.2.2");
-        assertInstanceOf(Way.Direct.class, way(peer, LATER));
+        assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
     }
 
     @Test
@@ -112,7 +112,7 @@ class PathsTest {
         for (List<IpPrefix> theirs : List.of(subnets(), subnets("10.0.0.0/16"))) {
             Member peer = peer(MemberState.ALIVE, theirs, "10.0.0.2");
             hear(peer, "10.0.0.2");
-            assertInstanceOf(Way.Direct.class, way(peer, LATER));
+            assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
             assertNull(paths.near(peer.record()));
         }
     }
@@ -130,9 +130,9 @@ class PathsTest {
                             }
 
                             @Override
-                            public PathNews news() {
-                                return new PathNews(
-                                        Map.of(), List.of(), new OwnNat(seen, false, true));
+                            public PathSnapshot snapshot() {
+                                return new PathSnapshot(
+                                        Map.of(), List.of(), new LocalNat(seen, false, true));
                             }
                         },
                         () -> {});
@@ -148,7 +148,7 @@ class PathsTest {
     void whoDoesNotAnswerIsSentNothingInClear() {
         Member peer = peer(MemberState.DEAD, subnets("10.0.0.0/24"), "10.0.0.2");
         hear(peer, "10.0.0.2");
-        assertInstanceOf(Way.Direct.class, way(peer, LATER));
+        assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
     }
 
     @Test
@@ -165,10 +165,12 @@ class PathsTest {
     }
 
     private String remote(Member peer) {
-        return assertInstanceOf(Way.Vxlan.class, way(peer, LATER)).remote().toString();
+        return assertInstanceOf(SelectedPath.Vxlan.class, selected(peer, LATER))
+                .remote()
+                .toString();
     }
 
-    private Way way(Member peer, long nowNanos) {
+    private SelectedPath selected(Member peer, long nowNanos) {
         paths.trust(subnets("10.0.0.0/24"), nowNanos);
         return paths.to(peer, paths.reach(peer, underlay(), nowNanos), underlay(), nowNanos);
     }

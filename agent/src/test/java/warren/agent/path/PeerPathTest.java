@@ -48,9 +48,9 @@ class PeerPathTest {
         return Endpoint.of(IpAddress.parse(address), port);
     }
 
-    private Reach reach() {
+    private PeerEndpoints reach() {
         List<NodeId> named = hidden ? List.of(new NodeId(0, 9)) : List.of();
-        return new Reach(new NodeId(0, 1), alive, direct, List.of(), named);
+        return new PeerEndpoints(new NodeId(0, 1), alive, direct, List.of(), named);
     }
 
     /// Returns how many seconds pass until the endpoint is in use; -1 if it never is.

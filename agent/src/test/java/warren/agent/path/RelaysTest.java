@@ -34,7 +34,7 @@ class RelaysTest {
         int asked = 0;
         for (long millis = 0; millis < 60_000; millis += 100) {
             long nowNanos = TimeUnit.MILLISECONDS.toNanos(start * 60_000 + millis);
-            for (NodeId each : relays.questions(nowNanos).keySet()) {
+            for (NodeId each : relays.dueProbes(nowNanos).keySet()) {
                 asked++;
                 if (answering.contains(each)) {
                     relays.answered(each, nowNanos);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.path.PathNews;
-import warren.agent.path.Reach;
+import warren.agent.path.PathSnapshot;
+import warren.agent.path.PeerEndpoints;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
@@ -82,17 +82,17 @@ class KeyChangeTest {
         }
 
         void reconcile() throws IOException {
-            List<Reach> members = new ArrayList<>();
+            List<PeerEndpoints> members = new ArrayList<>();
             Map<NodeId, PeerState> states = new HashMap<>();
             for (Node peer : nodes) {
                 if (peer != this) {
                     members.add(
-                            new Reach(
+                            new PeerEndpoints(
                                     peer.id,
                                     true,
                                     List.of(peer.endpoint),
                                     List.of(),
-                                    peer.prober.news().relays()));
+                                    peer.prober.snapshot().relays()));
                     states.put(peer.id, state(peer));
                 }
             }
@@ -161,7 +161,7 @@ class KeyChangeTest {
     }
 
     private void assertKeptAfterKeyChange(List<Node> changing) throws IOException {
-        PathNews before = a.prober.news();
+        PathSnapshot before = a.prober.snapshot();
         assertEquals(relay.id, before.paths().get(b.id).relay());
 
         network.connect((_, _) -> false); // so that lost state cannot be rediscovered
@@ -169,9 +169,9 @@ class KeyChangeTest {
             node.changeKey();
         }
         pass(1);
-        assertEquals(before, a.prober.news());
+        assertEquals(before, a.prober.snapshot());
         assertEquals(1400, a.prober.mtu(relay.id));
-        assertTrue(a.prober.takesVxlan(relay.id));
+        assertTrue(a.prober.isVxlanReachable(relay.id));
         String listed = Files.readString(relay.files.resolve("members"));
         for (Node node : List.of(a, b)) {
             assertTrue(
@@ -183,6 +183,6 @@ class KeyChangeTest {
         network.narrow(1380);
         pass(30);
         assertEquals(1380, a.prober.mtu(relay.id), "probes work with the new keys");
-        assertEquals(relay.id, a.prober.news().paths().get(b.id).relay());
+        assertEquals(relay.id, a.prober.snapshot().paths().get(b.id).relay());
     }
 }

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import warren.agent.path.OwnNat;
-import warren.agent.path.PathNews;
-import warren.agent.path.Reach;
+import warren.agent.path.LocalNat;
+import warren.agent.path.PathSnapshot;
+import warren.agent.path.PeerEndpoints;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
@@ -64,16 +64,16 @@ class PathFinderTest {
     }
 
     private void know(boolean peerNamesRelay) {
-        Reach open = new Reach(OPEN, true, List.of(TUNNEL), List.of(), List.of());
-        Reach peer =
-                new Reach(
+        PeerEndpoints open = new PeerEndpoints(OPEN, true, List.of(TUNNEL), List.of(), List.of());
+        PeerEndpoints peer =
+                new PeerEndpoints(
                         PEER,
                         true,
                         List.of(endpoint("10.2.0.2", 51820)),
                         List.of(),
                         peerNamesRelay ? List.of(OPEN) : List.of());
-        finder.know(
-                new PathFinder.Known(
+        finder.updateTopology(
+                new PathFinder.Topology(
                         SELF, List.of(), OWN.address()::equals, _ -> false, List.of(open, peer)),
                 nowNanos);
     }
@@ -110,8 +110,8 @@ class PathFinderTest {
     void aNodeBehindANatNamesAMemberThatForwardsAndReachesOthersThere() {
         know(true);
         pass(3);
-        PathNews news = finder.news();
-        assertEquals(new OwnNat(OUTSIDE, false, true), news.nat());
+        PathSnapshot news = finder.snapshot();
+        assertEquals(new LocalNat(OUTSIDE, false, true), news.nat());
         assertEquals(List.of(OPEN), news.relays());
         assertTrue(Objects.requireNonNull(news.paths().get(OPEN)).nat(), "needs keepalives");
         assertEquals(Map.of(PEER, RELAY), finder.takeChoices());
@@ -123,7 +123,7 @@ class PathFinderTest {
         seen = OWN;
         know(false);
         pass(3);
-        PathNews news = finder.news();
+        PathSnapshot news = finder.snapshot();
         assertNull(news.nat());
         assertEquals(List.of(), news.relays());
         assertEquals(Map.of(), finder.takeChoices());
@@ -136,18 +136,19 @@ class PathFinderTest {
         for (int second = 0; second < 15; second++) {
             pass(1);
         }
-        assertEquals(List.of(OPEN), finder.news().relays());
+        assertEquals(List.of(OPEN), finder.snapshot().relays());
     }
 
     @Test
     void aRelayThatHasLeftIsAskedNothing() {
         know(true);
         pass(3);
-        finder.know(
-                new PathFinder.Known(SELF, List.of(), _ -> false, _ -> false, List.of()), nowNanos);
+        finder.updateTopology(
+                new PathFinder.Topology(SELF, List.of(), _ -> false, _ -> false, List.of()),
+                nowNanos);
         finder.moved(nowNanos);
         pass(1);
-        assertEquals(List.of(), finder.news().relays());
+        assertEquals(List.of(), finder.snapshot().relays());
     }
 
     @Test
@@ -155,7 +156,7 @@ class PathFinderTest {
         know(true);
         spoiled = true;
         pass(10);
-        assertEquals(List.of(OPEN), finder.news().relays());
+        assertEquals(List.of(OPEN), finder.snapshot().relays());
     }
 
     @Test

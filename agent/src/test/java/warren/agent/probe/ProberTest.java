@@ -99,12 +99,12 @@ class ProberTest {
 
     @Test
     void aQuestionIsAnsweredOnceAndWithoutGivingMoreThanItCost() {
-        byte[] question = new Probe(Probe.LENGTH, 7, null).seal(key);
-        assertEquals(1, answersTo(question));
-        assertEquals(question.length, answers.getFirst().length);
+        byte[] request = new Probe(Probe.LENGTH, 7, null).seal(key);
+        assertEquals(1, answersTo(request));
+        assertEquals(request.length, answers.getFirst().length);
         Endpoint own = Endpoint.of(peer.address(), PORT);
-        assertEquals(new Probe(question.length, 7, own), Probe.open(answers.getFirst(), key));
-        assertEquals(0, answersTo(question));
+        assertEquals(new Probe(request.length, 7, own), Probe.open(answers.getFirst(), key));
+        assertEquals(0, answersTo(request));
         assertEquals(1, answersTo(new Probe(1400, 8, null).seal(key)));
     }
 
@@ -125,13 +125,13 @@ class ProberTest {
     @Test
     void theRelayListsAMemberOnlyWhereItAnswers() throws IOException {
         Endpoint relay = Endpoint.of(node.address(), RelayOptions.PORT);
-        byte[] question = new Probe(Probe.LENGTH, 7, null).seal(key);
+        byte[] request = new Probe(Probe.LENGTH, 7, null).seal(key);
         MemoryHost stranger = network.add();
         List<byte[]> heard = new ArrayList<>();
         ProbeSocket elsewhere = stranger.openProbes((_, datagram) -> heard.add(datagram));
         var _ = stranger.tunnel().ensure();
         stranger.tunnel().apply(DeviceConfig.unchanged().withListenPort(PORT));
-        elsewhere.send(relay, question);
+        elsewhere.send(relay, request);
         network.pass(Duration.ofSeconds(1));
         assertEquals(1, heard.size());
         elsewhere.send(relay, heard.getFirst());
@@ -139,8 +139,8 @@ class ProberTest {
         network.pass(Duration.ofSeconds(1));
         assertFalse(Files.exists(directory.resolve("members")));
 
-        question = new Probe(Probe.LENGTH, 8, null).seal(key);
-        socket.send(relay, question);
+        request = new Probe(Probe.LENGTH, 8, null).seal(key);
+        socket.send(relay, request);
         network.pass(Duration.ofSeconds(1));
         Probe asked = Objects.requireNonNull(Probe.open(answers.getFirst(), key));
         assertNull(asked.seen());
@@ -149,8 +149,8 @@ class ProberTest {
         List<String> members = Files.readAllLines(directory.resolve("members"));
         assertEquals(
                 publicKey(PEER).toBase64() + " " + peer.address() + ":" + PORT, members.get(1));
-        question = new Probe(Probe.LENGTH, 9, null).seal(key); // its relay runs now
-        socket.send(relay, question);
+        request = new Probe(Probe.LENGTH, 9, null).seal(key); // its relay runs now
+        socket.send(relay, request);
         network.pass(Duration.ofSeconds(1));
         Probe answer = Objects.requireNonNull(Probe.open(answers.getLast(), key));
         assertEquals(new Probe(Probe.LENGTH, 9, Endpoint.of(peer.address(), PORT)), answer);

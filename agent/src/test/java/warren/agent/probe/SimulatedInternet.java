@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import warren.agent.path.Reach;
+import warren.agent.path.PeerEndpoints;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -39,7 +39,7 @@ final class SimulatedInternet {
     }
 
     /// What the records of all other nodes say.
-    List<Reach> others(SimulatedPaths self) {
+    List<PeerEndpoints> others(SimulatedPaths self) {
         return nodes.stream().filter(node -> node != self).map(SimulatedPaths::reach).toList();
     }
 

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.ProbeSocket;
-import warren.agent.path.OwnNat;
-import warren.agent.path.PathNews;
-import warren.agent.path.Reach;
+import warren.agent.path.LocalNat;
+import warren.agent.path.PathSnapshot;
+import warren.agent.path.PeerEndpoints;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -61,9 +61,9 @@ final class SimulatedPaths {
     /// When this node's relay runs; 0 before anybody asked for it.
     private long relayNanos;
 
-    private PathNews news = PathNews.NONE;
-    private Reach reach;
-    private List<Reach> known = List.of();
+    private PathSnapshot snapshot = PathSnapshot.NONE;
+    private PeerEndpoints reach;
+    private List<PeerEndpoints> known = List.of();
     private long counter;
     private long dueNanos;
     private boolean gathering;
@@ -75,7 +75,7 @@ final class SimulatedPaths {
         this.router = nat.new Router(outside, internet::nowNanos);
         IpAddress inside = IpAddress.v4(10 << 24 | number << 8 | 2);
         this.own = Endpoint.of(nat == SimulatedNat.NONE ? outside : inside, 51820);
-        this.reach = new Reach(id, true, List.of(own), List.of(), List.of());
+        this.reach = new PeerEndpoints(id, true, List.of(own), List.of(), List.of());
         this.finder = new PathFinder(TestNodes.CLUSTER, this::ask, internet.nowNanos());
     }
 
@@ -111,15 +111,15 @@ final class SimulatedPaths {
     }
 
     /// What a record says of this node.
-    Reach reach() {
+    PeerEndpoints reach() {
         return reach;
     }
 
     private void announce() {
-        OwnNat behind = news.nat();
-        Endpoint outside = behind == null || !behind.told() ? null : behind.outside();
+        LocalNat behind = snapshot.nat();
+        Endpoint outside = behind == null || !behind.advertised() ? null : behind.outside();
         List<Endpoint> direct = outside == null ? List.of(own) : List.of(own, outside);
-        Reach now = new Reach(id, true, direct, List.of(), news.relays());
+        PeerEndpoints now = new PeerEndpoints(id, true, direct, List.of(), snapshot.relays());
         reach = reach.equals(now) ? reach : now;
     }
 
@@ -132,12 +132,12 @@ final class SimulatedPaths {
     /// leave.
     private void second() {
         long nowNanos = internet.nowNanos();
-        List<Reach> members = internet.others(this);
+        List<PeerEndpoints> members = internet.others(this);
         if (!members.equals(known)) {
             known = members;
-            finder.know(
-                    new PathFinder.Known(
-                            id, news.relays(), own.address()::equals, _ -> false, members),
+            finder.updateTopology(
+                    new PathFinder.Topology(
+                            id, snapshot.relays(), own.address()::equals, _ -> false, members),
                     nowNanos);
         }
         links.forEach(
@@ -168,7 +168,7 @@ final class SimulatedPaths {
         long nowNanos = internet.nowNanos();
         long nextNanos = finder.run(nowNanos);
         finder.takeChoices().forEach(this::choose);
-        news = finder.news();
+        snapshot = finder.snapshot();
         announce();
         if (dueNanos <= nowNanos || nextNanos < dueNanos) {
             dueNanos = nextNanos;

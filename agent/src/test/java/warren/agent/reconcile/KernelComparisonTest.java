@@ -10,9 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import warren.agent.kernel.Change;
+import warren.agent.kernel.DesiredState;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
-import warren.agent.kernel.Wish;
 import warren.linux.sysctl.LinkSetting;
 
 class KernelComparisonTest {
@@ -20,7 +20,7 @@ class KernelComparisonTest {
 
     private final FakeKernel kernel = new FakeKernel();
     private final KernelComparison comparison = new KernelComparison();
-    private Wish desired;
+    private DesiredState desired;
     private int reads;
 
     private final Kernel counting =
@@ -35,13 +35,13 @@ class KernelComparisonTest {
 
     @BeforeEach
     void converge() throws IOException {
-        List<Wish.Setting> settings = new ArrayList<>();
+        List<DesiredState.Setting> settings = new ArrayList<>();
         for (int i = 0; i <= CONTAINERS; i++) {
             String name = i == 0 ? "wg0" : "wr" + i;
             kernel.addLink(name, i == 0 ? "tun" : "veth", 1420, Kernel.ALIAS);
-            settings.add(new Wish.Setting(LinkSetting.IPV4_FORWARDING, name, 1));
+            settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, name, 1));
         }
-        desired = new Wish(List.of(), settings, List.of(), List.of(), List.of());
+        desired = new DesiredState(List.of(), settings, List.of(), List.of(), List.of());
         pass().forEach(kernel::apply);
         assertEquals(List.of(), pass());
     }

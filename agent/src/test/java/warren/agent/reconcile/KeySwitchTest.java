@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import warren.agent.keys.KeyRotation;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.FakeTunnel;
-import warren.agent.tunnel.PeerWish;
 import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
 import warren.net.PeerState;
@@ -34,8 +34,8 @@ class KeySwitchTest {
     /// The milliseconds at which the handshake is repeated.
     private static List<Long> repeats(int self, Instant previousHandshake, long succeedsAt) {
         KeySwitch keys = new KeySwitch(new FakeTunnel(), new NodeId(0, self));
-        List<PeerWish> wishes =
-                List.of(new PeerWish(PEER, NEW, PresharedKey.none(), List.of(), List.of(), 0));
+        List<DesiredPeer> desiredPeers =
+                List.of(new DesiredPeer(PEER, NEW, PresharedKey.none(), List.of(), List.of(), 0));
         List<Long> repeats = new ArrayList<>();
         long end = TimeUnit.MINUTES.toNanos(1);
         for (long nanos = 0; nanos < end; nanos = keys.dueNanos(end)) {
@@ -53,7 +53,7 @@ class KeySwitchTest {
                             List.of());
             if (keys.apply(
                             OWN,
-                            wishes,
+                            desiredPeers,
                             new DeviceState(OWN, 1, 0, List.of(peer)),
                             Map.of(PEER, peer),
                             NOW,

@@ -25,10 +25,10 @@ import warren.agent.member.Ownership;
 import warren.agent.path.Paths;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.FakeTunnel;
 import warren.agent.tunnel.KeyOwners;
-import warren.agent.tunnel.MovingTunnel;
-import warren.agent.tunnel.PeerWish;
+import warren.agent.tunnel.MigratingTunnel;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.ClusterDescriptor;
@@ -134,11 +134,12 @@ class TunnelStepTest {
         Member owner = member(key(7));
         for (int i = 0; i < 8; i++) {
             Member impostor = member(key(7));
-            assertEquals(1, wishes(owner).size());
-            List<PeerWish> both = wishes(impostor, owner);
-            assertEquals(wishes(owner).getFirst().allowedIps(), both.getFirst().allowedIps());
+            assertEquals(1, desiredPeers(owner).size());
+            List<DesiredPeer> both = desiredPeers(impostor, owner);
+            assertEquals(desiredPeers(owner).getFirst().allowedIps(), both.getFirst().allowedIps());
             assertEquals(1, both.size());
-            assertFalse(wishes(impostor).isEmpty(), "whose key it is once nobody else says so");
+            assertFalse(
+                    desiredPeers(impostor).isEmpty(), "whose key it is once nobody else says so");
         }
     }
 
@@ -207,7 +208,7 @@ class TunnelStepTest {
     @Test
     void whoAnnouncesThisNodesKeyIsNoPeerAndIsNamed() throws IOException {
         Member impostor = member(new X25519().publicKey(new PrivateKey(key(1))));
-        assertEquals(List.of(), wishes(impostor));
+        assertEquals(List.of(), desiredPeers(impostor));
         String problem = step.disputes().getFirst().line();
         assertTrue(problem.contains("announces the WireGuard key of this node"), problem);
     }
@@ -222,28 +223,28 @@ class TunnelStepTest {
                 new PublicKey(key(7)),
                 Endpoint.of(IpAddress.parse("192.0.2.7"), 51820),
                 Instant.now());
-        restart(new MovingTunnel(new FakeTunnel(), tunnel));
+        restart(new MigratingTunnel(new FakeTunnel(), tunnel));
         step.ensure(kernel.snapshot());
-        assertEquals(25, wishes(peer).getFirst().persistentKeepalive());
+        assertEquals(25, desiredPeers(peer).getFirst().persistentKeepalive());
         step.ensure(kernel.snapshot());
-        assertEquals(0, wishes(peer).getFirst().persistentKeepalive());
+        assertEquals(0, desiredPeers(peer).getFirst().persistentKeepalive());
     }
 
     /// The allowed IPs of the one peer there is after a pass.
     private List<IpPrefix> pass(long nowNanos, Member... members) throws IOException {
-        step.apply(wishes(nowNanos, members), Instant.now(), nowNanos);
+        step.apply(desiredPeers(nowNanos, members), Instant.now(), nowNanos);
         assertEquals(1, tunnel.state().peers().size());
         return tunnel.state().peers().getFirst().allowedIps();
     }
 
-    private List<PeerWish> wishes(Member... members) {
-        return wishes(0, members);
+    private List<DesiredPeer> desiredPeers(Member... members) {
+        return desiredPeers(0, members);
     }
 
-    private List<PeerWish> wishes(long nowNanos, Member... members) {
+    private List<DesiredPeer> desiredPeers(long nowNanos, Member... members) {
         NodeRecord own = record(identity, new PublicKey(key(1)));
         Ownership facts = Ownership.of(DESCRIPTOR, new MembersView(own, List.of(members)));
-        return step.wishes(facts, Map.of(), nowNanos);
+        return step.desiredPeers(facts, Map.of(), nowNanos);
     }
 
     private void runDevice(byte[] privateKey) throws IOException {

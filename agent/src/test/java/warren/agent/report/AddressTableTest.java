@@ -106,8 +106,8 @@ class AddressTableTest {
                 List.of(
                         "2 nodes are called self: %s, %s; if one is the former identity of a host that joined again, `warren forget` it by ID; otherwise refer to them by ID, or have one leave and join with another --name"
                                 .formatted(self.id(), twin.id())),
-                Mistaken.doubled(view).stream().map(Finding::line).toList());
-        assertEquals(2, Mistaken.cloned(List.of(self.id(), dead.id()), view).size());
+                DuplicateNodes.sameName(view).stream().map(Finding::line).toList());
+        assertEquals(2, DuplicateNodes.sameIdentity(List.of(self.id(), dead.id()), view).size());
     }
 
     private static NodeRecord claiming(String name, int seed, Claim... claims) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.Containers;
-import warren.agent.container.FakePlug;
+import warren.agent.container.FakeAttacher;
 import warren.agent.migration.Migration;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
@@ -74,7 +74,7 @@ final class FrozenStateTest {
         Containers containers =
                 new Containers(
                         files.directory(),
-                        new FakePlug(null),
+                        new FakeAttacher(null),
                         cluster.id(),
                         cluster.network(),
                         node.identity().id(),

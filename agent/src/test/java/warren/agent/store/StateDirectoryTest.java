@@ -66,7 +66,7 @@ class StateDirectoryTest {
         state.delete("gone");
         Files.delete(state.path("identity"));
         Files.delete(parent.resolve("warren"));
-        assertNull(state.mend());
+        assertNull(state.repair());
         assertArrayEquals("me".getBytes(UTF_8), Files.readAllBytes(state.path("identity")));
         try (Stream<Path> files = Files.list(parent.resolve("warren"))) {
             assertEquals(List.of(state.path("identity")), files.toList());
@@ -81,10 +81,10 @@ class StateDirectoryTest {
         Files.delete(state.path("identity"));
         Files.delete(directory);
         Files.createFile(directory); // stops root too, unlike a read-only directory
-        String problem = state.mend().line();
+        String problem = state.repair().line();
         assertTrue(problem.contains(directory.toString()), problem);
         Files.delete(directory);
-        assertNull(state.mend());
+        assertNull(state.repair());
         assertArrayEquals("me".getBytes(UTF_8), state.read("identity"));
     }
 

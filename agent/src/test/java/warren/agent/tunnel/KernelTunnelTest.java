@@ -48,7 +48,7 @@ class KernelTunnelTest extends TunnelContract {
 
     @Test
     void aTrialLeavesNothing() throws IOException {
-        tunnel.tryOut();
+        tunnel.checkSupport();
         try (Rtnetlink rtnetlink = Rtnetlink.open()) {
             assertTrue(rtnetlink.links().stream().noneMatch(Snapshot::isOurs));
         }

@@ -61,14 +61,14 @@ class PeerPlanTest {
 
     @Test
     void nothingIsChangedWhereNothingDiffers() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         assertEquals(List.of(), changes(START.plusSeconds(1), wish));
     }
 
     @Test
     void aPeerThatIsNotWishedGoesAndTheOthersAreNotTouched() throws IOException {
-        PeerWish stays = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer stays = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, stays, wish(beta, List.of(SECOND), "10.100.5.0/26"));
         List<PeerConfig> changes = changes(START.plusSeconds(1), stays);
         assertEquals(List.of(PeerConfig.removal(beta)), changes);
@@ -91,7 +91,7 @@ class PeerPlanTest {
 
     @Test
     void aRoamedEndpointThatWorksIsNeverOverwritten() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish);
         for (int seconds = 1; seconds < 3600; seconds += 5) {
             Instant now = START.plusSeconds(seconds);
@@ -105,10 +105,10 @@ class PeerPlanTest {
 
     @Test
     void aPeerThatFellSilentIsTriedElsewhereHoweverYoungItsHandshake() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         device.roam(alpha, FIRST, START.plusSeconds(1));
-        PeerWish moved = wish(alpha, List.of(SECOND), "10.100.4.0/26");
+        DesiredPeer moved = wish(alpha, List.of(SECOND), "10.100.4.0/26");
         device.send(alpha);
         assertEquals(List.of(), settle(START.plusSeconds(2), moved), "the old one may still work");
         trials.distrust(id(alpha)::equals);
@@ -131,7 +131,7 @@ class PeerPlanTest {
         ids.put(beta, id(alpha));
         settle(START, wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26"));
         device.send(alpha);
-        PeerWish renewed = wish(beta, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer renewed = wish(beta, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START.plusSeconds(8), renewed);
         assertEquals(FIRST, device.endpoint(beta));
         settle(START.plusSeconds(11), renewed);
@@ -140,7 +140,7 @@ class PeerPlanTest {
 
     @Test
     void aDeviceMadeAnewSendsAtOnceWhereItsPeersWere() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish, wish(beta, List.of(SECOND), "10.100.5.0/26"));
         device.roam(alpha, ROAMED, START.plusSeconds(1));
         settle(START.plusSeconds(30), wish, wish(beta, List.of(SECOND), "10.100.5.0/26"));
@@ -164,7 +164,7 @@ class PeerPlanTest {
     @Test
     void aSessionThatARelayDoesNotKnowBeginsAnew() throws IOException {
         Endpoint relay = Endpoint.of(FIRST.address(), 51822);
-        PeerWish wish = wish(alpha, List.of(relay), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(relay), "10.100.4.0/26");
         settle(START, wish(alpha, List.of(FIRST), "10.100.4.0/26"));
         device.roam(alpha, FIRST, START);
         trials.prefer(_ -> relay);
@@ -177,7 +177,7 @@ class PeerPlanTest {
 
     @Test
     void aDeviceThatWouldLearnTheFormerEndpointAgainGetsANewSession() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         device.roam(alpha, ROAMED, START);
         trials.prefer(_ -> FIRST);
@@ -188,7 +188,7 @@ class PeerPlanTest {
 
     @Test
     void anEndpointInsideTheTunnelIsReplacedAtOnce() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         device.roam(alpha, ROAMED, START.plusSeconds(1));
         assertEquals(List.of(), settle(START.plusSeconds(2), wish));
@@ -198,7 +198,7 @@ class PeerPlanTest {
 
     @Test
     void aQuietEndpointIsReplacedByTheNextCandidateAfterItsTime() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish);
         device.send(alpha);
         assertEquals(List.of(), changes(START.plusSeconds(9), wish));
@@ -210,7 +210,7 @@ class PeerPlanTest {
 
     @Test
     void anEndpointIsOnTrialWhileItIsAskedAndDoesNotAnswer() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish);
         assertTrue(trials.isTrying(), "just set");
         settle(START.plusSeconds(5), wish);
@@ -225,7 +225,7 @@ class PeerPlanTest {
 
     @Test
     void theOnlyEndpointThereIsIsNotOnTrial() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         device.send(alpha);
         settle(START.plusSeconds(5), wish);
@@ -238,7 +238,7 @@ class PeerPlanTest {
 
     @Test
     void aRoamedEndpointThatWentQuietGetsItsTimeToo() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish);
         device.roam(alpha, ROAMED, START);
         assertEquals(List.of(), settle(START.plusSeconds(100), wish));
@@ -251,7 +251,7 @@ class PeerPlanTest {
 
     @Test
     void aRoamedEndpointStaysWhileNothingIsSentToIt() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wish);
         device.roam(alpha, ROAMED, START);
         for (int seconds = 1; seconds < 3600; seconds += 5) {
@@ -266,13 +266,13 @@ class PeerPlanTest {
     @Test
     void newlyAnnouncedEndpointsAreTriedAtOnceWhereTheOldOneIsQuiet() throws IOException {
         settle(START, wish(alpha, List.of(FIRST), "10.100.4.0/26"));
-        PeerWish moved = wish(alpha, List.of(SECOND), "10.100.4.0/26");
+        DesiredPeer moved = wish(alpha, List.of(SECOND), "10.100.4.0/26");
         assertEquals(SECOND, only(settle(START.plusSeconds(1), moved)).endpoint());
     }
 
     @Test
     void oneCandidateIsNotSetAgainAndAgain() throws IOException {
-        PeerWish wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer wish = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wish);
         for (int seconds = 1; seconds < 200; seconds += 5) {
             assertEquals(List.of(), settle(START.plusSeconds(seconds), wish));
@@ -282,7 +282,7 @@ class PeerPlanTest {
     @Test
     void aPeerWithoutEndpointGetsOneAsSoonAsItIsKnown() throws IOException {
         settle(START, wish(alpha, List.of(), "10.100.4.0/26"));
-        PeerWish known = wish(alpha, List.of(FIRST), "10.100.4.0/26");
+        DesiredPeer known = wish(alpha, List.of(FIRST), "10.100.4.0/26");
         assertEquals(FIRST, only(settle(START.plusSeconds(1), known)).endpoint());
     }
 
@@ -292,7 +292,7 @@ class PeerPlanTest {
                 START,
                 wish(alpha, List.of(FIRST), "10.100.0.3/32"),
                 wish(beta, List.of(SECOND), "10.100.5.0/26"));
-        PeerWish[] moved = {
+        DesiredPeer[] moved = {
             wish(alpha, List.of(FIRST)),
             wish(beta, List.of(SECOND), "10.100.5.0/26", "10.100.0.3/32")
         };
@@ -308,8 +308,8 @@ class PeerPlanTest {
         settle(START, wish(alpha, List.of(FIRST), "10.100.4.0/26"));
         byte[] other = new byte[32];
         Arrays.fill(other, (byte) 9);
-        PeerWish wish =
-                new PeerWish(
+        DesiredPeer wish =
+                new DesiredPeer(
                         id(alpha),
                         alpha,
                         new PresharedKey(other),
@@ -322,17 +322,17 @@ class PeerPlanTest {
                 change);
     }
 
-    private List<PeerConfig> settle(Instant now, PeerWish... wishes) throws IOException {
-        List<PeerConfig> changes = changes(now, wishes);
+    private List<PeerConfig> settle(Instant now, DesiredPeer... desiredPeers) throws IOException {
+        List<PeerConfig> changes = changes(now, desiredPeers);
         device.apply(DeviceConfig.unchanged().withPeers(changes));
         return changes;
     }
 
-    private List<PeerConfig> changes(Instant now, PeerWish... wishes) throws IOException {
+    private List<PeerConfig> changes(Instant now, DesiredPeer... desiredPeers) throws IOException {
         Map<NodeId, PeerState> byNode = new HashMap<>();
         device.state().peers().forEach(peer -> byNode.put(id(peer.publicKey()), peer));
         return PeerPlan.changes(
-                List.of(wishes), device.state().peers(), byNode, trials, holdsEndpoints, now);
+                List.of(desiredPeers), device.state().peers(), byNode, trials, holdsEndpoints, now);
     }
 
     private NodeId id(PublicKey key) {
@@ -344,10 +344,10 @@ class PeerPlanTest {
         return changes.getFirst();
     }
 
-    private PeerWish wish(PublicKey key, List<Endpoint> candidates, String... allowed) {
+    private DesiredPeer wish(PublicKey key, List<Endpoint> candidates, String... allowed) {
         byte[] psk = new byte[32];
         Arrays.fill(psk, (byte) 7);
-        return new PeerWish(
+        return new DesiredPeer(
                 id(key),
                 key,
                 new PresharedKey(psk),

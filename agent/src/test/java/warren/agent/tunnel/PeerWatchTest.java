@@ -52,7 +52,7 @@ class PeerWatchTest {
         assertFalse(isSilent(5));
         look(6, -1, 0, 296);
         assertTrue(isSilent(7));
-        assertEquals(START.plusSeconds(1), watch.contacts().get(PEER).asked());
+        assertEquals(START.plusSeconds(1), watch.contacts().get(PEER).unansweredSince());
     }
 
     @Test

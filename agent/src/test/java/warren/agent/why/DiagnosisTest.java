@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.health.Assessment;
 import warren.agent.health.PeerEvidence;
+import warren.agent.health.SilentPeer;
 import warren.agent.health.Steps;
-import warren.agent.health.Suspect;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
@@ -40,11 +40,11 @@ class DiagnosisTest {
                         name,
                         Stream.ofNullable(problem).map(code -> code.of("cause", "remedy")).toList(),
                         null,
-                        List.of(new SideChecks.RouteTaken(TARGET, link, "wg0")),
+                        List.of(new SideChecks.RouteLookup(TARGET, link, "wg0")),
                         Stream.ofNullable(container)
                                 .map(
                                         state ->
-                                                new SideChecks.ContainerSeen(
+                                                new SideChecks.ContainerState(
                                                         "web",
                                                         TARGET,
                                                         "/run/netns/web",
@@ -65,7 +65,7 @@ class DiagnosisTest {
                         0);
         PeerEvidence peer =
                 new PeerEvidence(
-                        new Suspect(b, Instant.EPOCH),
+                        new SilentPeer(b, Instant.EPOCH),
                         Instant.EPOCH,
                         "b",
                         51820,

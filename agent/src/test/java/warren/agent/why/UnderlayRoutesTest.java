@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.Kernel;
-import warren.agent.path.Way;
+import warren.agent.path.SelectedPath;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
@@ -38,22 +38,23 @@ final class UnderlayRoutesTest {
                     """)
     void reportsAPeerOnlyIfNoneOfItsAddressesHasARoute(
             String advertised, String resolved, String relay, boolean reported) throws IOException {
-        Way way =
+        SelectedPath selected =
                 relay != null
-                        ? new Way.Relayed(endpoint(relay), new NodeId(1, 1), 1280)
-                        : new Way.Direct(
+                        ? new SelectedPath.Relayed(endpoint(relay), new NodeId(1, 1), 1280)
+                        : new SelectedPath.Direct(
                                 resolved == null ? List.of() : List.of(endpoint(resolved)), 1420);
         HostPort at = HostPort.parse(advertised.replace("ROUTED", routed), 51820);
-        Finding found = UnderlayRoutes.problem(kernel, "b", List.of(at), way);
+        Finding found = UnderlayRoutes.problem(kernel, "b", List.of(at), selected);
         assertEquals(reported ? "no-underlay-route" : null, found == null ? null : found.code());
     }
 
     @Test
     void namesTheRelayOfAPeerWithoutEndpoints() throws IOException {
-        Way way = new Way.Relayed(endpoint("203.0.113.2"), new NodeId(1, 1), 1280);
+        SelectedPath selected =
+                new SelectedPath.Relayed(endpoint("203.0.113.2"), new NodeId(1, 1), 1280);
         assertEquals(
                 "this host has no route to any address for b: [203.0.113.2]",
-                UnderlayRoutes.problem(kernel, "b", List.of(), way).cause());
+                UnderlayRoutes.problem(kernel, "b", List.of(), selected).cause());
     }
 
     private Endpoint endpoint(String address) {

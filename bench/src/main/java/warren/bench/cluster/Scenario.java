@@ -17,7 +17,7 @@ final class Scenario {
     /// Long enough for all ring sessions to exist and all rumours to end.
     private static final long SETTLE = 40 * SECOND;
 
-    private static final long PATIENCE = 300 * SECOND;
+    private static final long TIMEOUT = 300 * SECOND;
 
     /// Long enough for all sessions between the halves to expire.
     private static final long PARTITION = 240 * SECOND;
@@ -35,9 +35,9 @@ final class Scenario {
     double oneJoins() {
         MemoryCluster cluster = settled(size - 1);
         MemoryNode at = any(cluster, size - 1);
-        MemoryNode newcomer = cluster.bootStranger();
+        MemoryNode joiner = cluster.bootStranger();
         long started = cluster.now();
-        newcomer.joinInTime(at);
+        joiner.joinInTime(at);
         double joined = (double) (cluster.now() - started) / SECOND;
         double agreed = until(cluster);
         return agreed < 0 ? agreed : joined + agreed;
@@ -114,9 +114,9 @@ final class Scenario {
         MemoryNode busy = any(cluster, size - 1);
         busy.name(titles(busy, each + 1));
         double one = until(cluster, () -> cluster.allKnow(busy, each + 1));
-        MemoryNode newcomer = cluster.boot();
-        newcomer.joinInTime(busy);
-        double all = until(cluster, () -> newcomer.gossip().names().size() == size - 1);
+        MemoryNode joiner = cluster.boot();
+        joiner.joinInTime(busy);
+        double all = until(cluster, () -> joiner.gossip().names().size() == size - 1);
         return new Names(one, all, idle);
     }
 
@@ -152,7 +152,7 @@ final class Scenario {
     }
 
     private double until(MemoryCluster cluster, BooleanSupplier condition) {
-        long nanos = cluster.runUntilTrue(PATIENCE, condition);
+        long nanos = cluster.runUntilTrue(TIMEOUT, condition);
         if (nanos < 0) {
             System.err.println(cluster.explain());
         }

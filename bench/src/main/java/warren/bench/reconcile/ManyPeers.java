@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.tunnel.PeerWish;
+import warren.agent.tunnel.DesiredPeer;
 import warren.cluster.node.NodeId;
 import warren.linux.route.Link;
 import warren.net.Endpoint;
@@ -16,7 +16,7 @@ import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
 /// What a node wishes for that has many peers, each with a block of the overlay network. Immutable.
-record ManyPeers(List<PeerWish> wishes) {
+record ManyPeers(List<DesiredPeer> desiredPeers) {
     private static final int MTU = 1420;
     private static final IpPrefix NODES = IpPrefix.parse("fd11::/48");
 
@@ -28,12 +28,12 @@ record ManyPeers(List<PeerWish> wishes) {
 
     /// The same, but one peer has another block.
     ManyPeers withOneMoved() {
-        List<PeerWish> moved = new ArrayList<>(wishes);
-        PeerWish one = moved.getFirst();
-        List<IpPrefix> allowed = List.of(one.allowedIps().getLast(), block(wishes.size()));
+        List<DesiredPeer> moved = new ArrayList<>(desiredPeers);
+        DesiredPeer one = moved.getFirst();
+        List<IpPrefix> allowed = List.of(one.allowedIps().getLast(), block(desiredPeers.size()));
         moved.set(
                 0,
-                new PeerWish(
+                new DesiredPeer(
                         one.id(),
                         one.publicKey(),
                         one.presharedKey(),
@@ -43,12 +43,12 @@ record ManyPeers(List<PeerWish> wishes) {
         return new ManyPeers(List.copyOf(moved));
     }
 
-    private static PeerWish peer(int number, IpPrefix block, Random random) {
+    private static DesiredPeer peer(int number, IpPrefix block, Random random) {
         byte[] key = new byte[32];
         random.nextBytes(key);
         byte[] shared = new byte[32];
         random.nextBytes(shared);
-        return new PeerWish(
+        return new DesiredPeer(
                 new NodeId(0, number),
                 new PublicKey(key),
                 new PresharedKey(shared),
@@ -68,7 +68,7 @@ record ManyPeers(List<PeerWish> wishes) {
     /// The routes that go with it.
     NodeNetwork network(Link tunnel) {
         List<NodeNetwork.Peer> peers =
-                wishes.stream()
+                desiredPeers.stream()
                         .map(
                                 wish ->
                                         new NodeNetwork.Peer(
@@ -92,7 +92,7 @@ record ManyPeers(List<PeerWish> wishes) {
     /// As `wg setconf` reads it.
     String asConfig() {
         StringBuilder text = new StringBuilder();
-        for (PeerWish wish : wishes) {
+        for (DesiredPeer wish : desiredPeers) {
             text.append("[Peer]\nPublicKey = ").append(wish.publicKey().toBase64());
             text.append("\nPresharedKey = ").append(wish.presharedKey().toBase64());
             text.append("\nEndpoint = ").append(wish.candidates().getFirst());
@@ -105,7 +105,7 @@ record ManyPeers(List<PeerWish> wishes) {
     /// As `ip -batch` reads it.
     String asRoutes(String link) {
         StringBuilder text = new StringBuilder("link set " + link + " mtu " + MTU + " up\n");
-        for (PeerWish wish : wishes) {
+        for (DesiredPeer wish : desiredPeers) {
             text.append("route add ").append(wish.allowedIps().getFirst());
             text.append(" dev ").append(link).append('\n');
         }

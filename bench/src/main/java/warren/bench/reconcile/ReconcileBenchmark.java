@@ -86,7 +86,7 @@ public final class ReconcileBenchmark {
     private void head(String kind) {
         out.printf(
                 "%d peers with a route each, %s tunnel; milliseconds%n%n%12s%12s%12s%12s%12s%n",
-                peers.wishes().size(),
+                peers.desiredPeers().size(),
                 kind,
                 "from nothing",
                 "by hand",
@@ -144,13 +144,13 @@ public final class ReconcileBenchmark {
     }
 
     /// What a pass does, its questions included.
-    private void reconcile(ManyPeers wished) throws IOException {
+    private void reconcile(ManyPeers desired) throws IOException {
         DeviceState state = tunnel.state();
         tunnel.apply(
                 DeviceConfig.unchanged()
                         .withPeers(
                                 PeerPlan.changes(
-                                        wished.wishes(),
+                                        desired.desiredPeers(),
                                         state.peers(),
                                         Map.of(),
                                         trials,
@@ -159,7 +159,8 @@ public final class ReconcileBenchmark {
         state.destroy();
         Snapshot snapshot = kernel.snapshot();
         for (Change change :
-                KernelPlan.changes(wished.network(link(snapshot)).wish(), snapshot, kernel)) {
+                KernelPlan.changes(
+                        desired.network(link(snapshot)).desiredState(), snapshot, kernel)) {
             kernel.apply(change);
         }
     }
@@ -175,7 +176,8 @@ public final class ReconcileBenchmark {
                 kernel.snapshot().routes().stream()
                         .filter(route -> route.link() == link && route.destination().length() == 26)
                         .count();
-        if (state.peers().size() != peers.wishes().size() || routes != peers.wishes().size()) {
+        if (state.peers().size() != peers.desiredPeers().size()
+                || routes != peers.desiredPeers().size()) {
             throw new IOException(state.peers().size() + " peers and " + routes + " routes");
         }
         state.destroy();

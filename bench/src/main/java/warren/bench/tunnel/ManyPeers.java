@@ -46,7 +46,7 @@ final class ManyPeers {
     private static final int FEW = 8;
 
     private static final int WARM_UP_SECONDS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int count;
     private final String congestion;
@@ -168,10 +168,10 @@ final class ManyPeers {
     ///
     /// @param sink the other machine's address outside the tunnel
     /// @param pid the process id of the device under test
-    /// @param verb the kind of traffic, see [Load]
-    private record Source(Machine machine, String sink, long pid, String verb) {
+    /// @param subcommand the kind of traffic, see [Load]
+    private record Source(Machine machine, String sink, long pid, String subcommand) {
         Sent send(int seconds, List<String> targets) {
-            List<String> line = load(verb, sink, Integer.toString(seconds));
+            List<String> line = load(subcommand, sink, Integer.toString(seconds));
             line.addAll(targets);
             try {
                 Process source =
@@ -213,7 +213,7 @@ final class ManyPeers {
         Path log = logs.resolve("far-end.log");
         Files.deleteIfExists(log);
         Running end = right.start(log, line.toArray(String[]::new));
-        end.await("its readiness", PATIENCE, () -> contains(log, "ready"));
+        end.await("its readiness", TIMEOUT, () -> contains(log, "ready"));
         right.sh(
                 """
                 ip link set wg0 mtu 1420 up

@@ -17,7 +17,7 @@ import warren.lab.Running;
 record Wireguard(String name, String version, List<String> command, Map<String, String> environment)
         implements Contender {
     static final int PORT = 51820;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     Wireguard {
         command = List.copyOf(command);
@@ -57,7 +57,7 @@ record Wireguard(String name, String version, List<String> command, Map<String, 
 
     static void awaitSocket(Machine machine, Running running) {
         Path socket = machine.file("/run/wireguard/wg0.sock");
-        running.await("its control socket", PATIENCE, () -> Files.exists(socket));
+        running.await("its control socket", TIMEOUT, () -> Files.exists(socket));
     }
 
     /// @param inside the peer's allowed IPs

@@ -69,7 +69,7 @@ final class Capture {
     }
 
     /// Stops the capture and reads it.
-    Evidence stop(String marker) throws IOException, InterruptedException {
+    CaptureSummary stop(String marker) throws IOException, InterruptedException {
         awaitWritten();
         // Not Process.destroy: it would close the stream on which tcpdump reports its counts.
         tcpdump.toHandle().destroy();
@@ -82,7 +82,7 @@ final class Capture {
             }
         }
         tcpdump.waitFor(10, TimeUnit.SECONDS);
-        return Evidence.in(file, marker, dropped);
+        return CaptureSummary.in(file, marker, dropped);
     }
 
     /// Waits until the file stops growing. Otherwise packets that tcpdump is still processing would

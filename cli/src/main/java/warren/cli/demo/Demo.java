@@ -16,7 +16,7 @@ final class Demo {
     private static final int LOG_LINES = 12;
 
     private final DemoOptions options;
-    private final Narration tell;
+    private final Narration narration;
     private final Cleanup cleanup;
     private final DemoResult result = new DemoResult();
     private final List<DemoNode> nodes = new ArrayList<>();
@@ -28,20 +28,20 @@ final class Demo {
     /// Distinguishes the namespaces of demos that run at the same time.
     private final String prefix = Leftovers.prefix();
 
-    Demo(DemoOptions options, Narration tell, Cleanup cleanup) {
+    Demo(DemoOptions options, Narration narration, Cleanup cleanup) {
         this.options = options;
-        this.tell = tell;
+        this.narration = narration;
         this.cleanup = cleanup;
     }
 
     DemoResult run() throws IOException, InterruptedException {
         Leftovers.remove();
         Path directory = temporaryDirectory();
-        tell.title(
+        narration.title(
                 "Warren demo: "
                         + options.nodes()
                         + " nodes on this machine, nothing simulated. Each node is a network");
-        tell.title("namespace with its own daemon; the machine's own network is not touched.");
+        narration.title("namespace with its own daemon; the machine's own network is not touched.");
         Underlay underlay = build(directory);
         if (options.docker()) {
             startDocker(directory);
@@ -62,10 +62,10 @@ final class Demo {
     }
 
     /// The last log lines of the agents, for a demo that failed.
-    List<String> lastWords() {
+    List<String> logTail() {
         List<String> words = new ArrayList<>();
         for (DemoNode node : nodes) {
-            for (String line : node.lastWords(LOG_LINES)) {
+            for (String line : node.logTail(LOG_LINES)) {
                 words.add(node.name() + ": " + line);
             }
         }
@@ -79,9 +79,10 @@ final class Demo {
     }
 
     private Underlay build(Path directory) throws IOException, InterruptedException {
-        tell.step("A LAN, and " + options.nodes() + " nodes on it, each with a container");
-        List<Path> places = options.docker() ? PrivatePlaces.WITH_DOCKER : PrivatePlaces.ALL;
-        PrivatePlaces.prepare(places, cleanup);
+        narration.step("A LAN, and " + options.nodes() + " nodes on it, each with a container");
+        List<Path> places =
+                options.docker() ? PrivateDirectories.WITH_DOCKER : PrivateDirectories.ALL;
+        PrivateDirectories.prepare(places, cleanup);
         if (options.docker()) {
             cleanup.later(() -> DemoDocker.removeGroups(prefix));
         }
@@ -93,7 +94,7 @@ final class Demo {
         }
         for (DemoNode node : nodes) {
             node.boot(places, cleanup);
-            tell.line("%s  %s on the LAN", node.name(), node.underlayAddress());
+            narration.line("%s  %s on the LAN", node.name(), node.underlayAddress());
         }
         return underlay;
     }
@@ -110,27 +111,27 @@ final class Demo {
     /// @return the throughput of the bare LAN in Mbit/s
     private long withoutWarren(Underlay underlay, Path directory)
             throws IOException, InterruptedException {
-        tell.step("Without Warren: what a tap on that LAN can read");
+        narration.step("Without Warren: what a tap on that LAN can read");
         Netns from = nodes.get(0).netns();
         String address = nodes.get(1).underlayAddress();
         Capture capture =
                 Capture.start(
                         underlay.lan(), Underlay.BRIDGE, directory.resolve("before.pcap"), cleanup);
         Ping ping = Ping.run(from, address);
-        Evidence evidence = capture.stop(Ping.MARKER);
-        result.before(evidence);
-        tell.line("%s$ %s %s", nodes.get(0).name(), Ping.COMMAND, address);
-        tell.line(
+        CaptureSummary summary = capture.stop(Ping.MARKER);
+        result.before(summary);
+        narration.line("%s$ %s %s", nodes.get(0).name(), Ping.COMMAND, address);
+        narration.line(
                 "   %d of %d answered, %.2f ms",
                 ping.received(), ping.sent(), ping.averageMillis());
-        tell.line(
+        narration.line(
                 "tcpdump on the LAN: %d IP packets, \"%s\" readable in %d of them",
-                evidence.ip(), Ping.MARKER, evidence.marked());
+                summary.ip(), Ping.MARKER, summary.marked());
         return Throughput.measure(from, nodes.get(1).netns(), address, cleanup).megabits();
     }
 
     private void formCluster() throws IOException, InterruptedException {
-        tell.step("The cluster: one node makes it, the others join with its token");
+        narration.step("The cluster: one node makes it, the others join with its token");
         for (DemoNode node : nodes) {
             node.launchAgent();
         }
@@ -139,7 +140,7 @@ final class Demo {
         }
         DemoNode first = nodes.getFirst();
         first.warren("", "init", "--name", first.name());
-        tell.line("%s$ warren init", first.name());
+        narration.line("%s$ warren init", first.name());
         introduce(0);
         String token = first.warren("", "token");
         for (int i = 1; i < nodes.size(); i++) {
@@ -147,7 +148,7 @@ final class Demo {
             long start = System.nanoTime();
             node.warren(token, "join", "-", "--name", node.name());
             double seconds = (System.nanoTime() - start) / 1e9;
-            tell.line(
+            narration.line(
                     "%s$ warren join -                  # the token on stdin; %.1f s",
                     node.name(), seconds);
             introduce(i);
@@ -158,7 +159,7 @@ final class Demo {
         double seconds =
                 Await.until(
                         "every node to see every other alive", CONVERGENCE_LIMIT, this::allSeeAll);
-        tell.line(
+        narration.line(
                 "tcpdump listens on the LAN from here; every node sees every other alive after %.1f s",
                 seconds);
     }
@@ -170,8 +171,8 @@ final class Demo {
             throw new DemoException(node.name() + " has joined no cluster");
         }
         result.node(node, status, containerAddress(index));
-        tell.line("   WireGuard key  %s  (%s)", status.publicKey(), status.tunnel());
-        tell.line("   node address   %s", status.address());
+        narration.line("   WireGuard key  %s  (%s)", status.publicKey(), status.tunnel());
+        narration.line("   node address   %s", status.address());
     }
 
     private boolean allSeeAll() throws IOException {
@@ -186,7 +187,7 @@ final class Demo {
     }
 
     private void attachContainers() throws IOException, InterruptedException {
-        tell.step("The containers");
+        narration.step("The containers");
         for (int i = 0; i < nodes.size(); i++) {
             containers.add(options.docker() ? runByDocker(i) : attach(i));
         }
@@ -201,7 +202,7 @@ final class Demo {
         String address = containerAddress(index);
         Netns container = Netns.create(prefix + name, cleanup);
         node.warren("", "attach", name, "--netns", container.path().toString(), "--ip", address);
-        tell.line("%s$ warren attach %s --ip %s", node.name(), name, address);
+        narration.line("%s$ warren attach %s --ip %s", node.name(), name, address);
         return container;
     }
 
@@ -211,70 +212,72 @@ final class Demo {
         String address = containerAddress(index);
         dockers.get(index).await();
         node.warren("", "docker", "enable");
-        tell.line("%s$ warren docker enable", node.name());
+        narration.line("%s$ warren docker enable", node.name());
         Netns container = dockers.get(index).run(name, address);
-        tell.line(
+        narration.line(
                 "%s$ docker run --network warren --name %s --ip %s IMAGE",
                 node.name(), name, address);
         return container;
     }
 
     private void drawPicture() {
-        tell.blank();
-        tell.line("   box-a 10.100.0.2                     box-b 10.100.0.3");
-        tell.line("      |                                       |");
-        tell.line("   node-a  wg0 <------ encrypted ------> wg0  node-b");
-        tell.line(
+        narration.blank();
+        narration.line("   box-a 10.100.0.2                     box-b 10.100.0.3");
+        narration.line("      |                                       |");
+        narration.line("   node-a  wg0 <------ encrypted ------> wg0  node-b");
+        narration.line(
                 "   %-15s                %15s",
                 nodes.get(0).underlayAddress(), nodes.get(1).underlayAddress());
     }
 
     private void pingAcross() throws IOException, InterruptedException {
-        tell.step("From container to container, with the same marker");
+        narration.step("From container to container, with the same marker");
         for (int i = 1; i < nodes.size(); i++) {
             Netns from = containers.getFirst();
             String address = containerAddress(i);
             if (options.docker()) {
                 String found = dockers.getFirst().lookUp(containerName(0), containerName(i));
-                tell.line("%s finds %s by its name: %s", containerName(0), containerName(i), found);
+                narration.line(
+                        "%s finds %s by its name: %s", containerName(0), containerName(i), found);
             }
             double first = Ping.awaitAnswer(from, address, Duration.ofSeconds(30));
             Ping ping = Ping.run(from, address);
             result.ping(address, ping);
-            tell.line("%s$ %s %s", containerName(0), Ping.COMMAND, address);
-            tell.line(
+            narration.line("%s$ %s %s", containerName(0), Ping.COMMAND, address);
+            narration.line(
                     "   %d of %d answered, %.2f ms (the first answer came after %.1f s)",
                     ping.received(), ping.sent(), ping.averageMillis(), first);
         }
     }
 
     private void judge(Capture capture) throws IOException, InterruptedException {
-        Evidence evidence = capture.stop(Ping.MARKER);
-        result.after(evidence);
-        tell.step("What the tap on the LAN saw since the join");
-        tell.line("%6d  frames, %d missed by tcpdump", evidence.frames(), evidence.dropped());
-        tell.line(
+        CaptureSummary summary = capture.stop(Ping.MARKER);
+        result.after(summary);
+        narration.step("What the tap on the LAN saw since the join");
+        narration.line("%6d  frames, %d missed by tcpdump", summary.frames(), summary.dropped());
+        narration.line(
                 "%6d  IP packets from UDP 51820 to UDP 51820 in WireGuard's form: %d handshake, %d data",
-                evidence.wireguard(), evidence.wireguardHandshakes(), evidence.wireguardData());
-        tell.line("%6d  probes of the path between the nodes, no data", evidence.probes());
-        if (evidence.reconnects() > 0) {
-            tell.line("%6d  TCP packets of nodes reconnecting, encrypted", evidence.reconnects());
+                summary.wireguard(), summary.wireguardHandshakes(), summary.wireguardData());
+        narration.line("%6d  probes of the path between the nodes, no data", summary.probes());
+        if (summary.reconnects() > 0) {
+            narration.line(
+                    "%6d  TCP packets of nodes reconnecting, encrypted", summary.reconnects());
         }
-        tell.line("%6d  IP packets of any other kind", evidence.otherIp());
-        tell.line("%6d  ARP frames: who has which address on the LAN, no data", evidence.arp());
-        tell.line("%6d  frames of any other kind", evidence.otherFrames());
-        tell.line("%6d  frames in which \"%s\" can be read", evidence.marked(), Ping.MARKER);
+        narration.line("%6d  IP packets of any other kind", summary.otherIp());
+        narration.line("%6d  ARP frames: who has which address on the LAN, no data", summary.arp());
+        narration.line("%6d  frames of any other kind", summary.otherFrames());
+        narration.line("%6d  frames in which \"%s\" can be read", summary.marked(), Ping.MARKER);
     }
 
     private void compare(long bare) throws IOException, InterruptedException {
-        tell.step("Throughput: iperf3, one TCP stream");
+        narration.step("Throughput: iperf3, one TCP stream");
         long overlay =
                 Throughput.measure(
                                 containers.get(0), containers.get(1), containerAddress(1), cleanup)
                         .megabits();
         result.throughput(bare, overlay);
-        tell.line("%,9d Mbit/s  from container to container", overlay);
-        tell.line(
+        narration.line("%,9d Mbit/s  from container to container", overlay);
+        narration.line(
                 "%,9d Mbit/s  on the bare LAN, without encryption and without leaving the kernel",
                 bare);
     }
@@ -284,23 +287,24 @@ final class Demo {
         DemoNode node = nodes.getFirst();
         Tool.Output shown = Tool.output(node.inside("wg", "show"), "", Duration.ofSeconds(10));
         if (shown.succeeded()) {
-            tell.step("The stock tool on " + node.name() + ": wg show");
-            shown.out().strip().lines().limit(16).forEach(line -> tell.line("%s", line));
+            narration.step("The stock tool on " + node.name() + ": wg show");
+            shown.out().strip().lines().limit(16).forEach(line -> narration.line("%s", line));
         }
     }
 
     /// Prints how to look around, for `--keep`.
     void showAround() {
-        tell.blank();
-        tell.title("It runs on. To look around, as root in another terminal:");
+        narration.blank();
+        narration.title("It runs on. To look around, as root in another terminal:");
         for (DemoNode each : nodes) {
-            tell.line("# %s: its peers, its tunnel, or whatever you like", each.name());
-            tell.line("nsenter -t %d -m -n -p -- %s peers", each.pid(), options.launcher());
-            tell.line("nsenter -t %d -m -n -p -- wg show", each.pid());
+            narration.line("# %s: its peers, its tunnel, or whatever you like", each.name());
+            narration.line("nsenter -t %d -m -n -p -- %s peers", each.pid(), options.launcher());
+            narration.line("nsenter -t %d -m -n -p -- wg show", each.pid());
         }
-        tell.line("# a container, and the tap on the LAN");
-        tell.line("nsenter --net=%s ping %s", containers.getFirst().path(), containerAddress(1));
-        tell.line("ip netns exec %slan tcpdump -n -i %s", prefix, Underlay.BRIDGE);
+        narration.line("# a container, and the tap on the LAN");
+        narration.line(
+                "nsenter --net=%s ping %s", containers.getFirst().path(), containerAddress(1));
+        narration.line("ip netns exec %slan tcpdump -n -i %s", prefix, Underlay.BRIDGE);
     }
 
     private static String nodeName(int index) {

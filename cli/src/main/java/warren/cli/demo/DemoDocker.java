@@ -12,7 +12,7 @@ final class DemoDocker {
     /// Where dockerd writes regardless of its options, besides `/run`.
     static final Path SETTINGS = Path.of("/etc/docker");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /// In a control group of its own, as systemd gives it: by that the agent knows its questions
     /// for names.
@@ -71,7 +71,7 @@ final class DemoDocker {
     void await() throws IOException, InterruptedException {
         Await.until(
                 "Docker to answer on " + node.name(),
-                PATIENCE,
+                TIMEOUT,
                 () -> output("docker", "version").succeeded());
     }
 
@@ -92,13 +92,13 @@ final class DemoDocker {
         String[] words = {"docker", "exec", from, "/usr/bin/getent", "ahostsv4", name};
         Await.until(
                 from + " to find " + name + " by its name",
-                PATIENCE,
+                TIMEOUT,
                 () -> output(words).succeeded());
         return output(words).orThrow().split("\\s", 2)[0];
     }
 
     private Tool.Output output(String... words) throws IOException, InterruptedException {
-        return Tool.output(node.inside(words), "", PATIENCE);
+        return Tool.output(node.inside(words), "", TIMEOUT);
     }
 
     /// Control groups belong to the host, and can be removed once their processes have ended. A

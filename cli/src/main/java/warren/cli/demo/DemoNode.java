@@ -66,7 +66,7 @@ final class DemoNode {
         for (Path place : places) {
             script.append("mount -t tmpfs -o mode=0700 warren-demo ").append(place).append('\n');
         }
-        for (Path place : PrivatePlaces.ALL) {
+        for (Path place : PrivateDirectories.ALL) {
             script.append("mkdir -p -m 0700 ").append(place).append('\n');
         }
         script.append("echo ready\nread -r _ || exit 0\n");
@@ -154,7 +154,7 @@ final class DemoNode {
     }
 
     /// The last lines of the agent's log, to find out what went wrong.
-    List<String> lastWords(int lines) {
+    List<String> logTail(int lines) {
         try {
             List<String> all = Files.readAllLines(log);
             return all.subList(Math.max(0, all.size() - lines), all.size());

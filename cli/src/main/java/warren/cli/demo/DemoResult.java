@@ -16,7 +16,7 @@ final class DemoResult {
 
     private final List<Found> nodes = new ArrayList<>();
     private final ObjectNode pings = JsonNodeFactory.instance.objectNode();
-    private final List<String> doubts = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private @Nullable ObjectNode before;
     private @Nullable ObjectNode after;
     private long underlayMegabits;
@@ -31,25 +31,22 @@ final class DemoResult {
                 .put("sent", ping.sent())
                 .put("received", ping.received())
                 .put("averageMillis", ping.averageMillis());
-        doubtUnless(ping.lostNothing(), "pings to " + target + " were lost");
+        check(ping.lostNothing(), "pings to " + target + " were lost");
     }
 
     /// The control experiment: without Warren the marker must be readable. Otherwise its absence
     /// later would prove nothing.
-    void before(Evidence evidence) {
-        before = tree(evidence);
-        doubtUnless(evidence.marked() > 0, "the marker was not found where it must be");
+    void before(CaptureSummary summary) {
+        before = tree(summary);
+        check(summary.marked() > 0, "the marker was not found where it must be");
     }
 
-    void after(Evidence evidence) {
-        after = tree(evidence);
-        doubtUnless(evidence.wireguardData() > 0, "the capture holds no WireGuard data");
-        doubtUnless(
-                evidence.otherIp() == 0, evidence.otherIp() + " IP packets are not WireGuard's");
-        doubtUnless(
-                evidence.otherFrames() == 0,
-                evidence.otherFrames() + " frames are neither IP nor ARP");
-        doubtUnless(evidence.marked() == 0, "the marker is readable on the LAN");
+    void after(CaptureSummary summary) {
+        after = tree(summary);
+        check(summary.wireguardData() > 0, "the capture holds no WireGuard data");
+        check(summary.otherIp() == 0, summary.otherIp() + " IP packets are not WireGuard's");
+        check(summary.otherFrames() == 0, summary.otherFrames() + " frames are neither IP nor ARP");
+        check(summary.marked() == 0, "the marker is readable on the LAN");
     }
 
     void throughput(long underlay, long overlay) {
@@ -58,15 +55,15 @@ final class DemoResult {
     }
 
     /// What contradicts the demo's claims; empty if all of them held.
-    List<String> doubts() {
-        return List.copyOf(doubts);
+    List<String> problems() {
+        return List.copyOf(problems);
     }
 
     String json() {
         ObjectNode tree = JsonNodeFactory.instance.objectNode();
-        tree.put("ok", doubts.isEmpty());
+        tree.put("ok", problems.isEmpty());
         ArrayNode reasons = tree.putArray("problems");
-        doubts.forEach(reasons::add);
+        problems.forEach(reasons::add);
         ArrayNode all = tree.putArray("nodes");
         for (Found found : nodes) {
             all.addObject()
@@ -94,26 +91,26 @@ final class DemoResult {
         return JsonMapper.shared().writeValueAsString(tree);
     }
 
-    private static ObjectNode tree(Evidence evidence) {
+    private static ObjectNode tree(CaptureSummary summary) {
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("frames", evidence.frames())
-                .put("ipPackets", evidence.ip())
-                .put("wireguard", evidence.wireguard())
-                .put("wireguardHandshakes", evidence.wireguardHandshakes())
-                .put("wireguardData", evidence.wireguardData())
-                .put("probes", evidence.probes())
-                .put("reconnects", evidence.reconnects())
-                .put("otherIp", evidence.otherIp())
-                .put("arp", evidence.arp())
-                .put("otherFrames", evidence.otherFrames())
-                .put("withMarker", evidence.marked())
-                .put("droppedByCapture", evidence.dropped());
+                .put("frames", summary.frames())
+                .put("ipPackets", summary.ip())
+                .put("wireguard", summary.wireguard())
+                .put("wireguardHandshakes", summary.wireguardHandshakes())
+                .put("wireguardData", summary.wireguardData())
+                .put("probes", summary.probes())
+                .put("reconnects", summary.reconnects())
+                .put("otherIp", summary.otherIp())
+                .put("arp", summary.arp())
+                .put("otherFrames", summary.otherFrames())
+                .put("withMarker", summary.marked())
+                .put("droppedByCapture", summary.dropped());
     }
 
-    private void doubtUnless(boolean holds, String doubt) {
+    private void check(boolean holds, String problem) {
         if (!holds) {
-            doubts.add(doubt);
+            problems.add(problem);
         }
     }
 }

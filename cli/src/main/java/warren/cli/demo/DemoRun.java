@@ -45,7 +45,7 @@ public final class DemoRun {
         /// All claims of the demo held.
         HELD,
         /// The demo finished, but a claim did not hold.
-        DOUBTFUL,
+        CHECKS_FAILED,
         /// Ctrl-C or SIGTERM.
         INTERRUPTED
     }
@@ -78,19 +78,19 @@ public final class DemoRun {
     }
 
     private Ending runAndCleanUp() throws IOException {
-        Narration tell = new Narration(options.json() ? err : out, !options.json());
+        Narration narration = new Narration(options.json() ? err : out, !options.json());
         Cleanup cleanup = new Cleanup();
-        Demo demo = new Demo(options, tell, cleanup);
+        Demo demo = new Demo(options, narration, cleanup);
         try {
             DemoResult result = demo.run();
             if (options.json()) {
                 out.println(result.json());
             }
-            Ending ending = verdict(result, tell);
+            Ending ending = verdict(result, narration);
             if (options.keep()) {
                 demo.showAround();
-                tell.blank();
-                tell.title("Enter or Ctrl-C ends it and removes everything.");
+                narration.blank();
+                narration.title("Enter or Ctrl-C ends it and removes everything.");
                 awaitEnter();
             }
             return ending;
@@ -100,7 +100,7 @@ public final class DemoRun {
             if (stopping.get()) {
                 return Ending.INTERRUPTED; // Ctrl-C ended the demo's programs first
             }
-            demo.lastWords().forEach(err::println);
+            demo.logTail().forEach(err::println);
             if (options.json()) {
                 out.println(DemoResult.failureJson(String.valueOf(e.getMessage())));
             }
@@ -110,14 +110,14 @@ public final class DemoRun {
         }
     }
 
-    private static Ending verdict(DemoResult result, Narration tell) {
-        List<String> doubts = result.doubts();
-        tell.blank();
-        if (doubts.isEmpty()) {
-            tell.title("All of it held.");
+    private static Ending verdict(DemoResult result, Narration narration) {
+        List<String> problems = result.problems();
+        narration.blank();
+        if (problems.isEmpty()) {
+            narration.title("All of it held.");
         }
-        doubts.forEach(doubt -> tell.title("NOT AS CLAIMED: " + doubt));
-        return doubts.isEmpty() ? Ending.HELD : Ending.DOUBTFUL;
+        problems.forEach(problem -> narration.title("NOT AS CLAIMED: " + problem));
+        return problems.isEmpty() ? Ending.HELD : Ending.CHECKS_FAILED;
     }
 
     private void cleanUp(Cleanup cleanup) {

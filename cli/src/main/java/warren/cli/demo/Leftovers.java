@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Leftovers {
     private static final Pattern NAME = Pattern.compile("warren-demo-([0-9]{1,9})-.*");
     private static final Path NAMESPACES = Path.of("/run/netns");
-    private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
+    private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     private static final Path DIRECTORIES = Path.of(System.getProperty("java.io.tmpdir"));
 
     private Leftovers() {}
@@ -36,8 +36,8 @@ final class Leftovers {
         for (Path directory : orphans(DIRECTORIES)) {
             removeDirectory(directory);
         }
-        PrivatePlaces.removeAbandoned();
-        for (Path hierarchy : controlGroups()) {
+        PrivateDirectories.removeAbandoned();
+        for (Path hierarchy : cgroups()) {
             for (Path group : orphans(hierarchy)) {
                 DemoDocker.removeGroups(group.getFileName().toString());
             }
@@ -45,13 +45,12 @@ final class Leftovers {
     }
 
     /// There is one hierarchy, or one for each controller below it.
-    private static List<Path> controlGroups() throws IOException {
-        if (!Files.isDirectory(CONTROL_GROUPS)) {
+    private static List<Path> cgroups() throws IOException {
+        if (!Files.isDirectory(CGROUPS)) {
             return List.of();
         }
-        try (Stream<Path> all = Files.list(CONTROL_GROUPS)) {
-            return Stream.concat(Stream.of(CONTROL_GROUPS), all.filter(Files::isDirectory))
-                    .toList();
+        try (Stream<Path> all = Files.list(CGROUPS)) {
+            return Stream.concat(Stream.of(CGROUPS), all.filter(Files::isDirectory)).toList();
         }
     }
 

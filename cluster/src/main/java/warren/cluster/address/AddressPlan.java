@@ -181,8 +181,8 @@ public final class AddressPlan {
         pending = peers;
     }
 
-    private OthersClaims claimsOf(Collection<Member> others) {
-        return new OthersClaims(network, others, pending.get());
+    private PeerClaims claimsOf(Collection<Member> others) {
+        return new PeerClaims(network, others, pending.get());
     }
 
     /// Gives an address to container `name`. A container that has one keeps it.
@@ -197,7 +197,7 @@ public final class AddressPlan {
                     ? new Allocation.Given(held)
                     : refused(name + " has the address " + held + " already");
         }
-        OthersClaims claimed = claimsOf(others);
+        PeerClaims claimed = claimsOf(others);
         dropLost(claimed);
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
@@ -219,7 +219,7 @@ public final class AddressPlan {
                     ? new Allocation.Given(held)
                     : refused(name + " has the address " + held + " already");
         }
-        OthersClaims claimed = claimsOf(others);
+        PeerClaims claimed = claimsOf(others);
         dropLost(claimed);
         return allocateAny(name, within, claimed, nowNanos);
     }
@@ -265,7 +265,7 @@ public final class AddressPlan {
     /// or soon.
     public Allocation.@Nullable Refused exhaustion(Collection<Member> others) {
         ContainerNetwork common = network.common();
-        OthersClaims claimed = claimsOf(others);
+        PeerClaims claimed = claimsOf(others);
         Set<IpAddress> avoided = claimed.singles();
         avoided.addAll(allocations.values());
         boolean room = blocks(common).stream().anyMatch(block -> free(block, avoided) != null);
@@ -293,7 +293,7 @@ public final class AddressPlan {
 
     /// Claims a first block if there is none, so that the first container need not wait.
     public void prepare(Collection<Member> others, long nowNanos) {
-        OthersClaims claimed = claimsOf(others);
+        PeerClaims claimed = claimsOf(others);
         observe(claimed);
         if (blocks(network.common()).isEmpty()) {
             claimBlock(network.common(), claimed, nowNanos);
@@ -304,7 +304,7 @@ public final class AddressPlan {
     /// keeps addresses in use as single claims. Returns the addresses that are in use on both
     /// sides.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
-        OthersClaims claimed = claimsOf(others);
+        PeerClaims claimed = claimsOf(others);
         observe(claimed);
         dropLost(claimed);
         dropUnused(nowNanos);
@@ -328,7 +328,7 @@ public final class AddressPlan {
         return all;
     }
 
-    private AddressOwners owners(OthersClaims others) {
+    private AddressOwners owners(PeerClaims others) {
         return AddressOwners.of(network, self, allClaims(), others.members());
     }
 
@@ -380,7 +380,7 @@ public final class AddressPlan {
 
     /// @param within the common network or a separate one
     private Allocation allocateAny(
-            String name, ContainerNetwork within, OthersClaims others, long nowNanos) {
+            String name, ContainerNetwork within, PeerClaims others, long nowNanos) {
         Set<IpAddress> avoided = others.singles();
         avoided.addAll(allocations.values());
         Long soonest = null;
@@ -405,7 +405,7 @@ public final class AddressPlan {
     }
 
     private Allocation allocateGiven(
-            String name, IpAddress wanted, OthersClaims others, long nowNanos) {
+            String name, IpAddress wanted, PeerClaims others, long nowNanos) {
         String problem = problemWith(wanted, others);
         if (problem != null) {
             return refused(problem);
@@ -427,7 +427,7 @@ public final class AddressPlan {
                 : new Allocation.Wait(covering.usableNanos);
     }
 
-    private @Nullable String problemWith(IpAddress wanted, OthersClaims others) {
+    private @Nullable String problemWith(IpAddress wanted, PeerClaims others) {
         if (!network.prefix().contains(wanted)) {
             return wanted + " is outside the overlay network " + network;
         }
@@ -447,7 +447,7 @@ public final class AddressPlan {
         IpPrefix single = IpPrefix.of(wanted);
         Own mine = claims.get(single);
         Right right = mine == null ? null : right(single, mine);
-        OthersClaims.Theirs rival = others.betterTentative(single, right);
+        PeerClaims.PeerClaim rival = others.betterTentative(single, right);
         return rival == null
                 ? null
                 : wanted + " is being claimed by node " + rival.member().record().name();
@@ -478,7 +478,7 @@ public final class AddressPlan {
 
     /// Claims one more block. Returns null, or the reason it cannot.
     private Allocation.@Nullable Refused claimBlock(
-            ContainerNetwork within, OthersClaims others, long nowNanos) {
+            ContainerNetwork within, PeerClaims others, long nowNanos) {
         IpPrefix block = unclaimed(within, others);
         if (block == null) {
             return exhaustion(within, others);
@@ -488,7 +488,7 @@ public final class AddressPlan {
     }
 
     /// A block for this node to claim; null if there is none, or no room for it in the record.
-    private @Nullable IpPrefix unclaimed(ContainerNetwork within, OthersClaims others) {
+    private @Nullable IpPrefix unclaimed(ContainerNetwork within, PeerClaims others) {
         if (recordFull(within.prefix(), others) != null) {
             return null;
         }
@@ -497,12 +497,12 @@ public final class AddressPlan {
         return new FreeSpace(within, taken).choose(random);
     }
 
-    private Allocation.Refused exhaustion(ContainerNetwork within, OthersClaims others) {
+    private Allocation.Refused exhaustion(ContainerNetwork within, PeerClaims others) {
         Allocation.Refused full = recordFull(within.prefix(), others);
         return full != null ? full : Exhaustion.of(within, blocks(within), others.members());
     }
 
-    private Own claim(IpPrefix prefix, OthersClaims others, long nowNanos) {
+    private Own claim(IpPrefix prefix, PeerClaims others, long nowNanos) {
         observe(others);
         // The owner of the block around a single address needs time to hear of the claim and to
         // object.
@@ -519,7 +519,7 @@ public final class AddressPlan {
 
     /// Why the record has no room for a claim like `prefix`; null if it has. The first claim is
     /// never refused, because the node itself needs an address.
-    private Allocation.@Nullable Refused recordFull(IpPrefix prefix, OthersClaims others) {
+    private Allocation.@Nullable Refused recordFull(IpPrefix prefix, PeerClaims others) {
         if (claims.size() >= NodeContent.MAX_CLAIMS) {
             return tooMany();
         }
@@ -553,7 +553,7 @@ public final class AddressPlan {
                 .toList();
     }
 
-    private void observe(OthersClaims others) {
+    private void observe(PeerClaims others) {
         lamport = Math.max(lamport, others.highestLamport());
     }
 
@@ -574,7 +574,7 @@ public final class AddressPlan {
 
     /// Gives up the claims that other nodes win. An address in use first gets a single claim with
     /// its block's age, if the block is lost or another node claims that address.
-    private void dropLost(OthersClaims others) {
+    private void dropLost(PeerClaims others) {
         Set<IpAddress> contested = others.singles();
         AddressOwners before = owners(others);
         for (IpAddress address : allocations.values()) {
@@ -591,7 +591,7 @@ public final class AddressPlan {
                 .removeIf(entry -> isLost(entry.getKey(), entry.getValue(), owners, others));
     }
 
-    private boolean isLost(IpPrefix prefix, Own own, AddressOwners owners, OthersClaims others) {
+    private boolean isLost(IpPrefix prefix, Own own, AddressOwners owners, PeerClaims others) {
         return own.claim(prefix).asked()
                 ? owners.holder(prefix) != null
                         || others.betterTentative(prefix, right(prefix, own)) != null
@@ -638,7 +638,7 @@ public final class AddressPlan {
 
     /// Returns the addresses in use that another node wins, and claims again those that no claim
     /// covers.
-    private List<Conflict> cover(OthersClaims others) {
+    private List<Conflict> cover(PeerClaims others) {
         AddressOwners owners = owners(others);
         List<Conflict> conflicts = new ArrayList<>();
         allocations.forEach(

@@ -66,17 +66,17 @@ final class FailureDetector {
     /// Sends a ping without waiting for the answer, to open the path and to exchange news.
     void greet(MemberEntry entry) {
         entry.link().pingSent(timers.now());
-        sender.sendWithNews(entry, GossipLayout.PING, ++lastNumber, new WireWriter(64));
+        sender.sendWithUpdates(entry, GossipLayout.PING, ++lastNumber, new WireWriter(64));
     }
 
     /// Tells a node how we see it, so that it can refute. Not more often than needed.
-    void tell(MemberEntry entry, long nowNanos) {
-        if (entry.link().mayTell(nowNanos)) {
+    void notifyState(MemberEntry entry, long nowNanos) {
+        if (entry.link().mayNotify(nowNanos)) {
             WireWriter body = new WireWriter(64);
             if (entry.state == MemberState.ALIVE) { // otherwise every datagram to it says so
                 body.put(GossipUpdate.state(entry, self));
             }
-            sender.sendWithNews(entry, GossipLayout.PING, ++lastNumber, body);
+            sender.sendWithUpdates(entry, GossipLayout.PING, ++lastNumber, body);
         }
     }
 
@@ -91,7 +91,7 @@ final class FailureDetector {
         Ping ping = probes.remove(number);
         if (ping != null) {
             MemberEntry target = ping.target;
-            table.feelsBetter();
+            table.improveHealth();
             if (target == from) {
                 from.link().missed = 0;
                 from.link().roundTripNanos = nowNanos - ping.sentNanos;
@@ -145,7 +145,7 @@ final class FailureDetector {
     private @Nullable MemberEntry unconfirmed() {
         for (MemberEntry entry : roster.ring()) {
             Suspicion suspicion = entry.suspicion;
-            if (entry.isDoubted() && suspicion != null && suspicion.isNewsFrom(self)) {
+            if (entry.hasGoneSilent() && suspicion != null && suspicion.isNewsFrom(self)) {
                 return entry;
             }
         }
@@ -194,7 +194,7 @@ final class FailureDetector {
         long timeout = GossipLayout.PROBE_TIMEOUT * (1 + table.health());
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> askHelpers(number));
         timers.at(nowNanos + timeout, (now, late) -> giveUp(number, now, late));
-        sender.sendWithNews(target, GossipLayout.PING, number, new WireWriter(64));
+        sender.sendWithUpdates(target, GossipLayout.PING, number, new WireWriter(64));
     }
 
     private void askHelpers(int number) {
@@ -206,7 +206,7 @@ final class FailureDetector {
         List<MemberEntry> ring = roster.ring();
         for (MemberEntry helper : Roster.some(GossipLayout.HELPERS, ring, target, random)) {
             WireWriter body = new WireWriter(64).put(target.id);
-            sender.sendWithNews(helper, GossipLayout.PING_REQUEST, number, body);
+            sender.sendWithUpdates(helper, GossipLayout.PING_REQUEST, number, body);
         }
     }
 
@@ -218,7 +218,7 @@ final class FailureDetector {
         }
         // otherwise the others miss it too, and we are not to blame
         if (target.state == MemberState.ALIVE) {
-            table.feelsWorse();
+            table.degradeHealth();
         }
         boolean young = nowNanos - target.sinceNanos < GossipLayout.GRACE;
         if (target.isPresent() && !(young && target.state == MemberState.ALIVE)) {

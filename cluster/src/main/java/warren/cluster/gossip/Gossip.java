@@ -73,7 +73,7 @@ public final class Gossip {
         this(cluster, identity, own, secrets, outbox, random, nowNanos, new RecordJudge(cluster));
     }
 
-    /// @param judge may be shared by simulated nodes
+    /// @param verifier may be shared by simulated nodes
     public Gossip(
             ClusterId cluster,
             Identity identity,
@@ -82,7 +82,7 @@ public final class Gossip {
             Outbox outbox,
             RandomGenerator random,
             long nowNanos,
-            RecordJudge judge) {
+            RecordJudge verifier) {
         this(
                 cluster,
                 identity,
@@ -91,11 +91,11 @@ public final class Gossip {
                 outbox,
                 random,
                 nowNanos,
-                judge,
+                verifier,
                 new GossipSeal(identity, secrets));
     }
 
-    /// @param judge may be shared by simulated nodes, and `seal` may leave MACs out
+    /// @param verifier may be shared by simulated nodes, and `seal` may leave MACs out
     Gossip(
             ClusterId cluster,
             Identity identity,
@@ -104,7 +104,7 @@ public final class Gossip {
             Outbox outbox,
             RandomGenerator random,
             long nowNanos,
-            RecordJudge judge,
+            RecordJudge verifier,
             GossipSeal seal) {
         this.cluster = cluster;
         this.identity = identity;
@@ -113,22 +113,22 @@ public final class Gossip {
         this.roster = context.roster();
         this.timers = context.timers();
         timers.begin(nowNanos);
-        this.parts = new GossipParts(context, identity, judge, secrets, nowNanos);
+        this.parts = new GossipParts(context, identity, verifier, secrets, nowNanos);
         parts.start(nowNanos);
     }
 
     /// Adds nodes known from disk or from a join exchange. Emits an event for each.
     public void learn(List<KnownNode> nodes, long nowNanos) {
         timers.begin(nowNanos);
-        parts.introductions.learn(nodes, nowNanos);
+        parts.memberImport.learn(nodes, nowNanos);
     }
 
     /// Adds a newcomer that a join exchange let in. Exchanges take seconds, so it is ignored if the
     /// secret it proved has been replaced since, or if it was evicted.
-    public void admit(KnownNode newcomer, int tag, long nowNanos) {
-        NodeId id = newcomer.record().id();
+    public void admit(KnownNode joiner, int tag, long nowNanos) {
+        NodeId id = joiner.record().id();
         if (!isEvicted(id) && (isMember(id) || parts.secrets.isNewest(tag))) {
-            learn(List.of(newcomer), nowNanos);
+            learn(List.of(joiner), nowNanos);
         }
     }
 
@@ -136,7 +136,7 @@ public final class Gossip {
     /// count as unheard until they speak, whatever their state was.
     public void restore(List<KnownNode> nodes, long nowNanos) {
         timers.begin(nowNanos);
-        parts.introductions.restore(nodes, nowNanos);
+        parts.memberImport.restore(nodes, nowNanos);
         parts.names.restored(nowNanos);
     }
 
@@ -237,7 +237,7 @@ public final class Gossip {
             throw new IllegalArgumentException("not a newer record of this node: " + own);
         }
         parts.table.publish(own);
-        parts.secrets.startTelling(nowNanos);
+        parts.secrets.startAnnouncing(nowNanos);
     }
 
     /// Spreads the names of this node's containers, in the place of those before. If they do not
@@ -298,7 +298,7 @@ public final class Gossip {
         timers.begin(nowNanos);
         parts.table.publish(NodeRecord.sign(self.record.content().farewell(), identity, cluster));
         for (MemberEntry entry : roster.ring()) {
-            parts.context.sender().sendWithNews(entry, GossipLayout.GOSSIP, 0, new WireWriter());
+            parts.context.sender().sendWithUpdates(entry, GossipLayout.GOSSIP, 0, new WireWriter());
         }
     }
 

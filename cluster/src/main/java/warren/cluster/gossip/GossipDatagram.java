@@ -38,7 +38,7 @@ sealed interface GossipDatagram {
 
     record PingRequest(NodeId target, List<GossipUpdate> updates) implements GossipDatagram {}
 
-    record News(List<GossipUpdate> updates) implements GossipDatagram {}
+    record Updates(List<GossipUpdate> updates) implements GossipDatagram {}
 
     /// @param names the hash of all names; null from a node that does not know of names
     record SyncRoot(long root, @Nullable Long names) implements GossipDatagram {}
@@ -119,7 +119,7 @@ sealed interface GossipDatagram {
                     case GossipLayout.PING -> new Ping(GossipUpdate.read(in, from));
                     case GossipLayout.ACK -> new Ack(GossipUpdate.read(in, from));
                     case GossipLayout.PING_REQUEST -> pingRequest(in, from);
-                    case GossipLayout.GOSSIP -> new News(GossipUpdate.read(in, from));
+                    case GossipLayout.GOSSIP -> new Updates(GossipUpdate.read(in, from));
                     case GossipLayout.SYNC_ROOT -> syncRoot(in);
                     case GossipLayout.SYNC_BUCKETS -> new SyncBuckets(buckets(in));
                     case GossipLayout.SYNC_ENTRIES -> new SyncEntries(entries(in));

@@ -100,7 +100,7 @@ final class GossipLayout {
     /// Above this, a node signs a new record, and counts from one again.
     static final int HIGH_INCARNATION = MAX_INCARNATION / 2;
 
-    static final long RESIGN_INTERVAL = SECOND;
+    static final long REPUBLISH_INTERVAL = SECOND;
 
     /// If another node sees this many nodes alive that are dead here, all nodes are called to
     /// answer.
@@ -113,13 +113,13 @@ final class GossipLayout {
     static final long ROLL_CALL_INTERVAL = 60 * SECOND;
 
     /// A longer list of nodes is somebody's whole knowledge, not news.
-    static final int NEWS = 16;
+    static final int MAX_RUMOURED_NODES = 16;
 
     /// The delay between a node's new record and our first ping: the owner must install the peer
     /// first.
-    static final long GREETING_DELAY = 300 * MILLISECOND;
+    static final long INITIAL_SYNC_DELAY = 300 * MILLISECOND;
 
-    static final long SECOND_GREETING = 500 * MILLISECOND;
+    static final long SECOND_SYNC_DELAY = 500 * MILLISECOND;
 
     /// For this long, our own failed probes do not make a new node suspect: WireGuard may be at its
     /// second try.
@@ -133,9 +133,9 @@ final class GossipLayout {
 
     /// How many signatures we verify at once because of one node's updates; later more, one per
     /// interval.
-    static final int TRUST = 1024;
+    static final int VERIFICATIONS = 1024;
 
-    static final long TRUST_INTERVAL = 20 * MILLISECOND;
+    static final long VERIFICATION_INTERVAL = 20 * MILLISECOND;
 
     /// How many changes of its own names a node signs without delay.
     static final int NAMES_BURST = 16;
@@ -163,7 +163,7 @@ final class GossipLayout {
     static final int MAX_PAGES = 16384;
 
     static final long DEAD_PROBE_INTERVAL = 5 * SECOND;
-    static final long TELL_INTERVAL = 500 * MILLISECOND;
+    static final long NOTIFY_INTERVAL = 500 * MILLISECOND;
     static final int MAX_RELAYS = 256;
 
     static final long ALONE_FIRST = 15 * SECOND;

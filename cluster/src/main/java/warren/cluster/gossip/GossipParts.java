@@ -15,7 +15,7 @@ final class GossipParts {
     private final class Watcher implements MemberTable.Watcher {
         @Override
         public void rumoured() {
-            news.schedule();
+            rounds.schedule();
         }
 
         @Override
@@ -25,21 +25,21 @@ final class GossipParts {
 
         @Override
         public void appeared(MemberEntry entry) {
-            greeting.schedule(entry);
+            initialSync.schedule(entry);
         }
     }
 
     final GossipContext context;
     final MemberTable table;
-    final NewsRounds news;
+    final GossipRounds rounds;
     final FailureDetector detector;
     final RollCalls rollCalls;
     final AntiEntropy antiEntropy;
     final NameExchange names;
     final NetworkExchange networks;
-    final Greeting greeting;
+    final InitialSync initialSync;
     final Recovery recovery;
-    final Introductions introductions;
+    final MemberImport memberImport;
     final Secrets secrets;
     final GossipReceiver receiver;
     final UnreadableLog unreadable = new UnreadableLog();
@@ -48,31 +48,31 @@ final class GossipParts {
     GossipParts(
             GossipContext context,
             Identity identity,
-            RecordJudge judge,
+            RecordJudge verifier,
             List<ClusterSecret> held,
             long nowNanos) {
         this.context = context;
         Watcher watcher = new Watcher();
-        this.table = new MemberTable(context, judge, watcher);
-        this.news = new NewsRounds(context, nowNanos);
+        this.table = new MemberTable(context, verifier, watcher);
+        this.rounds = new GossipRounds(context, nowNanos);
         this.detector = new FailureDetector(context, table);
         this.rollCalls = new RollCalls(context, table);
         this.antiEntropy = new AntiEntropy(context, table, rollCalls, watcher);
-        this.names = new NameExchange(context, identity, judge, antiEntropy, watcher);
+        this.names = new NameExchange(context, identity, verifier, antiEntropy, watcher);
         this.networks = new NetworkExchange(context);
-        this.greeting = new Greeting(context, detector, antiEntropy);
+        this.initialSync = new InitialSync(context, detector, antiEntropy);
         this.recovery = new Recovery(context, table);
-        this.introductions = new Introductions(context, table, rollCalls);
-        this.secrets = new Secrets(context, table, introductions, held);
-        this.receiver = new GossipReceiver(this, new UpdateIntake(this, judge));
+        this.memberImport = new MemberImport(context, table, rollCalls);
+        this.secrets = new Secrets(context, table, memberImport, held);
+        this.receiver = new GossipReceiver(this, new UpdateHandler(this, verifier));
     }
 
     void start(long nowNanos) {
         detector.start(nowNanos);
         antiEntropy.start(nowNanos);
         recovery.start(nowNanos);
-        secrets.startTelling(nowNanos);
+        secrets.startAnnouncing(nowNanos);
         context.rumours().spreadRecord(context.self());
-        news.schedule();
+        rounds.schedule();
     }
 }

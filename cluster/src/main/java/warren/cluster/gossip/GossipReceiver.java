@@ -25,10 +25,10 @@ final class GossipReceiver {
     private final NameExchange names;
     private final UnreadableLog unreadable;
     private final NetworkExchange networks;
-    private final UpdateIntake updates;
+    private final UpdateHandler updates;
     private final Map<GossipDrop, Long> drops = new EnumMap<>(GossipDrop.class);
 
-    GossipReceiver(GossipParts parts, UpdateIntake updates) {
+    GossipReceiver(GossipParts parts, UpdateHandler updates) {
         this.context = parts.context;
         this.secrets = parts.secrets;
         this.table = parts.table;
@@ -80,17 +80,17 @@ final class GossipReceiver {
             return GossipDrop.UNKNOWN_VERSION;
         }
         GossipDrop drop = context.seal().check(entry, header, payload);
-        return drop == null ? onGenuine(entry, header, in, nowNanos) : drop;
+        return drop == null ? onAuthenticated(entry, header, in, nowNanos) : drop;
     }
 
-    private @Nullable GossipDrop onGenuine(
+    private @Nullable GossipDrop onAuthenticated(
             MemberEntry from, Header header, WireReader in, long nowNanos) {
         recovery.heard(nowNanos);
         secrets.heard(from, header.under(), header.newest(), nowNanos);
         if (!secrets.isNewest(header.under())) {
             return onOutdated(from, header, nowNanos);
         }
-        boolean estranged = heard(from, header, nowNanos);
+        boolean stateDiffers = heard(from, header, nowNanos);
         names.heard(from, nowNanos);
         networks.heard(from, nowNanos);
         GossipDatagram datagram = GossipDatagram.parse(header.type(), in, from.id);
@@ -98,8 +98,8 @@ final class GossipReceiver {
         if (drop != null) {
             return drop;
         }
-        if (estranged) {
-            detector.tell(from, nowNanos);
+        if (stateDiffers) {
+            detector.notifyState(from, nowNanos);
         }
         return null;
     }
@@ -126,7 +126,7 @@ final class GossipReceiver {
         if (ahead == 0) {
             return table.heard(from, header.incarnation(), nowNanos);
         }
-        if (from.link().mayTell(nowNanos)) {
+        if (from.link().mayNotify(nowNanos)) {
             if (ahead > 0) { // the sender has a newer record, which has not arrived here
                 antiEntropy.want(from, List.of(from.id), nowNanos);
             } else { // the sender started from old state
@@ -151,7 +151,7 @@ final class GossipReceiver {
                 updates.apply(from, news, nowNanos);
                 detector.onPingRequest(from, context.roster().get(target), number, nowNanos);
             }
-            case GossipDatagram.News(List<GossipUpdate> news) ->
+            case GossipDatagram.Updates(List<GossipUpdate> news) ->
                     updates.apply(from, news, nowNanos);
             case GossipDatagram.SyncRoot(long root, Long nameRoot) -> {
                 antiEntropy.onRoot(from, root, nowNanos);

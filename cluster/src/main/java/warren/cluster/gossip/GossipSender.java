@@ -45,20 +45,21 @@ final class GossipSender {
     /// Sends a datagram whose body ends in updates. If the receiver sees itself otherwise than we
     /// do, it gets our view. Unless it is suspect, it also gets rumours: each is sent only a few
     /// times.
-    void sendWithNews(MemberEntry to, int type, int number, WireWriter body) {
+    void sendWithUpdates(MemberEntry to, int type, int number, WireWriter body) {
         addView(to, body);
-        if (!to.isDoubted()) {
+        if (!to.hasGoneSilent()) {
             addRumours(body);
         }
         send(to, type, number, body);
     }
 
-    /// Like [#sendWithNews], but for answers, whose time the other node chooses. Not every answer
+    /// Like [#sendWithUpdates], but for answers, whose time the other node chooses. Not every
+    /// answer
     /// carries rumours: a node that asks often could use them up before anybody else gets them.
     void answer(MemberEntry to, int type, int number, long nowNanos) {
         WireWriter body = new WireWriter(64);
         addView(to, body);
-        if (to.link().mayHear(nowNanos)) {
+        if (to.link().maySendUpdates(nowNanos)) {
             addRumours(body);
         }
         send(to, type, number, body);
@@ -85,7 +86,7 @@ final class GossipSender {
 
     /// Like [#sendUpdates], within the budget for pushes.
     void push(MemberEntry to, int type, List<byte[]> updates, long nowNanos) {
-        sendWhile(() -> to.link().pushes.spend(nowNanos), to, type, updates);
+        sendWhile(() -> to.link().pushes.take(nowNanos), to, type, updates);
     }
 
     private void sendWhile(BooleanSupplier budget, MemberEntry to, int type, List<byte[]> updates) {

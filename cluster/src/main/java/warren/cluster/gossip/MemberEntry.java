@@ -59,7 +59,7 @@ final class MemberEntry {
 
     /// Whether it was heard before and does not answer now, so that news sent to it may be lost. A
     /// node that was never heard is not doubted.
-    boolean isDoubted() {
+    boolean hasGoneSilent() {
         return state == MemberState.SUSPECT && incarnation > 0;
     }
 

@@ -50,7 +50,7 @@ final class MemberTable {
     }
 
     private final ClusterId cluster;
-    private final RecordJudge judge;
+    private final RecordJudge verifier;
     private final Roster roster;
     private final SyncTree tree;
     private final Rumours rumours;
@@ -69,12 +69,12 @@ final class MemberTable {
     private long diedNanos;
 
     private int health;
-    private boolean resigned;
-    private long resignedNanos;
+    private boolean republished;
+    private long republishedNanos;
 
-    MemberTable(GossipContext context, RecordJudge judge, Watcher watcher) {
+    MemberTable(GossipContext context, RecordJudge verifier, Watcher watcher) {
         this.cluster = context.cluster();
-        this.judge = judge;
+        this.verifier = verifier;
         this.roster = context.roster();
         this.tree = context.tree();
         this.rumours = context.rumours();
@@ -94,11 +94,11 @@ final class MemberTable {
         return health;
     }
 
-    void feelsBetter() {
+    void improveHealth() {
         health = Math.max(0, health - 1);
     }
 
-    void feelsWorse() {
+    void degradeHealth() {
         health = Math.min(GossipLayout.MAX_HEALTH, health + 1);
     }
 
@@ -142,7 +142,7 @@ final class MemberTable {
         if (entry == null && !watcher.admits(record.id())) {
             return;
         }
-        boolean taken = judge(entry, record) == Offer.TAKEN;
+        boolean taken = verify(entry, record) == Offer.TAKEN;
         if (entry == null) {
             if (taken && !record.content().leaving() && makeRoom()) {
                 add(node, by, isNews, nowNanos);
@@ -165,7 +165,7 @@ final class MemberTable {
         } else if (!record.id().equals(self.id)
                 && roster.get(record.id()) == null
                 && watcher.admits(record.id())
-                && judge.isGenuine(record)
+                && verifier.isGenuine(record)
                 && makeRoom()) {
             MemberEntry entry =
                     new MemberEntry(
@@ -175,7 +175,7 @@ final class MemberTable {
                             // the time is not on disk: assume long ago
                             nowNanos - GossipLayout.TOMBSTONE);
             roster.add(entry);
-            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> bury(entry, now));
+            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> dropTombstone(entry, now));
         }
     }
 
@@ -378,7 +378,7 @@ final class MemberTable {
         }
     }
 
-    private void acquit(MemberEntry entry) {
+    private void clearSuspicion(MemberEntry entry) {
         Suspicion suspicion = entry.suspicion;
         if (suspicion == null) {
             return;
@@ -391,7 +391,7 @@ final class MemberTable {
         }
     }
 
-    private Offer judge(@Nullable MemberEntry entry, NodeRecord record) {
+    private Offer verify(@Nullable MemberEntry entry, NodeRecord record) {
         if (entry != null) {
             NodeRecord held = entry.record;
             if (record.equals(held)) {
@@ -404,13 +404,13 @@ final class MemberTable {
                 return Offer.OLDER;
             }
         }
-        return judge.isGenuine(record) ? Offer.TAKEN : Offer.BAD_SIGNATURE;
+        return verifier.isGenuine(record) ? Offer.TAKEN : Offer.BAD_SIGNATURE;
     }
 
     /// If the table is full, drops the node that has been dead longest. So nodes that a hostile
     /// member made up, which nobody ever reached, do not keep real nodes out.
     private boolean makeRoom() {
-        if (roster.size() < judge.most()) {
+        if (roster.size() < verifier.most()) {
             return true;
         }
         MemberEntry oldest = null;
@@ -478,19 +478,19 @@ final class MemberTable {
         roster.setState(entry, next);
         entry.sinceNanos = nowNanos;
         if (next != MemberState.SUSPECT) {
-            acquit(entry);
+            clearSuspicion(entry);
         }
         outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
         if (next == MemberState.ALIVE && last != MemberState.SUSPECT) {
             watcher.appeared(entry);
         }
         if (!next.isListed()) {
-            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> bury(entry, now));
+            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> dropTombstone(entry, now));
         }
     }
 
     /// Drops a node that left or was forgotten, unless it has come back.
-    private void bury(MemberEntry entry, long nowNanos) {
+    private void dropTombstone(MemberEntry entry, long nowNanos) {
         if (!entry.state.isListed()
                 && roster.get(entry.id) == entry
                 && nowNanos - entry.sinceNanos >= GossipLayout.TOMBSTONE) {
@@ -506,10 +506,10 @@ final class MemberTable {
     }
 
     /// Removes a node that was evicted.
-    void expel(NodeId id) {
+    void evict(NodeId id) {
         MemberEntry entry = roster.get(id);
         if (entry != null) {
-            acquit(entry);
+            clearSuspicion(entry);
             forget(entry);
             entry.forgetKeys();
         }
@@ -518,7 +518,7 @@ final class MemberTable {
     private void learnOwn(NodeRecord record) {
         if (!record.equals(self.record)
                 && record.replaces(self.record)
-                && judge.isGenuine(record)) {
+                && verifier.isGenuine(record)) {
             outbox.on(
                     new GossipEvent.OwnRecordOutrun(
                             record.sequence(), record.content().instance()));
@@ -534,7 +534,7 @@ final class MemberTable {
             return;
         }
         if (state == MemberState.SUSPECT) {
-            feelsWorse();
+            degradeHealth();
         }
         // An earlier life of ours said "alive" with a later incarnation.
         raiseAbove(state == MemberState.ALIVE ? claimed - 1 : claimed, nowNanos);
@@ -544,10 +544,11 @@ final class MemberTable {
         self.incarnation = Math.min(GossipLayout.MAX_INCARNATION, claimed + 1);
         tree.changed(self.id);
         spread(self);
-        boolean lately = resigned && nowNanos - resignedNanos < GossipLayout.RESIGN_INTERVAL;
+        boolean lately =
+                republished && nowNanos - republishedNanos < GossipLayout.REPUBLISH_INTERVAL;
         if (self.incarnation > GossipLayout.HIGH_INCARNATION && !lately) {
-            resigned = true;
-            resignedNanos = nowNanos;
+            republished = true;
+            republishedNanos = nowNanos;
             outbox.on(
                     new GossipEvent.OwnRecordOutrun(
                             self.record.sequence(), self.record.content().instance()));

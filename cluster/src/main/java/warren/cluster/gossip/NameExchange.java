@@ -36,7 +36,7 @@ final class NameExchange {
     private final Roster roster;
     private final SyncTree tree;
     private final GossipContext context;
-    private final RecordJudge judge;
+    private final RecordJudge verifier;
     private final AntiEntropy antiEntropy;
     private final MemberTable.Watcher watcher;
     private final OwnNames own;
@@ -51,14 +51,14 @@ final class NameExchange {
     NameExchange(
             GossipContext context,
             Identity identity,
-            RecordJudge judge,
+            RecordJudge verifier,
             AntiEntropy antiEntropy,
             MemberTable.Watcher watcher) {
         this.context = context;
         this.self = context.self();
         this.roster = context.roster();
         this.tree = context.tree();
-        this.judge = judge;
+        this.verifier = verifier;
         this.antiEntropy = antiEntropy;
         this.watcher = watcher;
         this.own = new OwnNames(context.cluster(), identity, self);
@@ -209,13 +209,13 @@ final class NameExchange {
     }
 
     void onPage(MemberEntry from, byte[] bytes, boolean pushed, long nowNanos) {
-        NamePage page = judge.parsePage(bytes);
+        NamePage page = verifier.parsePage(bytes);
         MemberEntry entry = page == null ? null : tree.get(page.node());
         if (page == null
                 || entry == null
                 || !isNewer(entry, page.number(), page.sequence())
-                || !from.link().spendTrust(nowNanos)
-                || !judge.isGenuine(page, entry.record.identity())) {
+                || !from.link().spendVerification(nowNanos)
+                || !verifier.isGenuine(page, entry.record.identity())) {
             return;
         }
         if (entry == self) { // of an earlier life
@@ -326,7 +326,7 @@ final class NameExchange {
 
     private void spread(MemberEntry entry, List<NamePage> changed, long nowNanos) {
         for (MemberEntry child : roster.children(entry.id)) {
-            if (!child.isNew) { // Greeting decides which side starts the handshake
+            if (!child.isNew) { // InitialSync decides which side starts the handshake
                 push(child, entry, changed, nowNanos);
             }
         }

@@ -129,7 +129,7 @@ final class NetworkExchange {
                     Roster.some(
                             roster.ring().size() - peers.size(), others, null, context.random()));
         }
-        // Greeting decides which side starts the handshake with a peer that has not been heard.
+        // InitialSync decides which side starts the handshake with a peer that has not been heard.
         peers.removeIf(peer -> peer.isNew && peer.link().newest == 0);
         return peers;
     }

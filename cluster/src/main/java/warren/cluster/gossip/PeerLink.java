@@ -36,24 +36,25 @@ final class PeerLink {
     long networksComparedAt;
 
     /// When we last told it how we see it.
-    private long toldNanos;
+    private long notifiedNanos;
 
-    private boolean told;
+    private boolean notified;
 
     /// When we last answered it with news.
-    private long newsNanos;
+    private long updatesNanos;
 
     private boolean heard;
 
     /// Limits the sync datagrams we send it.
-    private final Allowance budget =
-            new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
+    private final TokenBucket budget =
+            new TokenBucket(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
     /// Limits the changes we push to it. Separate, so that churn does not starve anti-entropy.
-    final Allowance pushes = new Allowance(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
+    final TokenBucket pushes = new TokenBucket(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
     /// Limits the signatures we verify because of its updates.
-    private final Allowance trust = new Allowance(GossipLayout.TRUST, GossipLayout.TRUST_INTERVAL);
+    private final TokenBucket verifications =
+            new TokenBucket(GossipLayout.VERIFICATIONS, GossipLayout.VERIFICATION_INTERVAL);
 
     void pingSent(long nowNanos) {
         firstUnansweredNanos = unanswered++ == 0 ? nowNanos : firstUnansweredNanos;
@@ -74,33 +75,33 @@ final class PeerLink {
     }
 
     /// Whether we may tell it again how we see it. Counts as told if so.
-    boolean mayTell(long nowNanos) {
-        if (told && nowNanos - toldNanos < GossipLayout.TELL_INTERVAL) {
+    boolean mayNotify(long nowNanos) {
+        if (notified && nowNanos - notifiedNanos < GossipLayout.NOTIFY_INTERVAL) {
             return false;
         }
-        told = true;
-        toldNanos = nowNanos;
+        notified = true;
+        notifiedNanos = nowNanos;
         return true;
     }
 
     /// Whether an answer to it may carry news. Counts as sent if so.
-    boolean mayHear(long nowNanos) {
-        if (heard && nowNanos - newsNanos < GossipLayout.GOSSIP_INTERVAL) {
+    boolean maySendUpdates(long nowNanos) {
+        if (heard && nowNanos - updatesNanos < GossipLayout.GOSSIP_INTERVAL) {
             return false;
         }
         heard = true;
-        newsNanos = nowNanos;
+        updatesNanos = nowNanos;
         return true;
     }
 
     /// Uses one sync datagram of its budget; false if none is left.
     boolean spend(long nowNanos) {
-        return budget.spend(nowNanos);
+        return budget.take(nowNanos);
     }
 
     /// Uses one signature of its budget; false if none is left.
-    boolean spendTrust(long nowNanos) {
-        return trust.spend(nowNanos);
+    boolean spendVerification(long nowNanos) {
+        return verifications.take(nowNanos);
     }
 
     void forgetKeys() {

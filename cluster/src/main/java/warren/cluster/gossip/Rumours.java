@@ -96,7 +96,7 @@ final class Rumours {
         int end = out.length() + room;
         int limit = limit(nodes);
         if (waiting > 0) {
-            takeNews(out, end, limit, self);
+            takeUpdates(out, end, limit, self);
         }
         takeNames(out, end, limit);
     }
@@ -118,7 +118,7 @@ final class Rumours {
         }
     }
 
-    private void takeNews(WireWriter out, int end, int limit, NodeId self) {
+    private void takeUpdates(WireWriter out, int end, int limit, NodeId self) {
         byte[] calling = call;
         if (calling != null && out.length() + calling.length <= end) {
             out.put(calling);

@@ -31,7 +31,7 @@ public final class Secrets {
     /// refused in any case, because no member lists it and it lacks the secret.
     public static final int MAX_EVICTIONS = 4096;
 
-    private static final long TELL_INTERVAL = GossipLayout.SECOND;
+    private static final long ANNOUNCE_INTERVAL = GossipLayout.SECOND;
     private static final long ASK_INTERVAL = GossipLayout.SECOND;
     private static final int ASKED = 64;
 
@@ -46,13 +46,13 @@ public final class Secrets {
 
     /// Several nodes may want to draw the secret that joins two lines. Each waits for a random time
     /// up to this, in case another is faster.
-    private static final long DRAW_WITHIN = 4 * GossipLayout.SECOND;
+    private static final long ROTATE_WITHIN = 4 * GossipLayout.SECOND;
 
     private final GossipContext context;
     private final MemberEntry self;
     private final Roster roster;
     private final MemberTable table;
-    private final Introductions introductions;
+    private final MemberImport memberImport;
     private final Outbox outbox;
     private Epochs epochs;
     private final Map<NodeId, Eviction> evictions = BoundedMap.byAge(MAX_EVICTIONS);
@@ -71,24 +71,24 @@ public final class Secrets {
     private final Map<Integer, Long> asked = BoundedMap.byAge(ASKED);
 
     /// @param holder the member that we asked
-    /// @param forGood whether the holders reject our secret too
-    private record Declined(NodeRecord holder, long sinceNanos, boolean forGood) {}
+    /// @param permanent whether the holders reject our secret too
+    private record Declined(NodeRecord holder, long sinceNanos, boolean permanent) {}
 
     /// See [Gossip#vouchFor].
     final Map<NodeId, IdentityKey> vouched = new HashMap<>();
 
-    private boolean telling;
+    private boolean announcing;
 
     Secrets(
             GossipContext context,
             MemberTable table,
-            Introductions introductions,
+            MemberImport memberImport,
             List<ClusterSecret> secrets) {
         this.context = context;
         this.self = context.self();
         this.roster = context.roster();
         this.table = table;
-        this.introductions = introductions;
+        this.memberImport = memberImport;
         this.outbox = context.outbox();
         this.epochs = new Epochs(secrets.stream().map(secret -> new Epoch(secret, null)).toList());
     }
@@ -129,7 +129,7 @@ public final class Secrets {
         Set<NodeRecord> nodes = new HashSet<>();
         declined.forEach(
                 (tag, it) -> {
-                    if (!it.forGood && nowNanos - it.sinceNanos < TAKEN_WITHIN) {
+                    if (!it.permanent && nowNanos - it.sinceNanos < TAKEN_WITHIN) {
                         return;
                     }
                     for (MemberEntry entry : roster.all()) {
@@ -151,7 +151,7 @@ public final class Secrets {
         if (entry.isPresent()) {
             return holds;
         }
-        return it.forGood
+        return it.permanent
                 && entry.state != MemberState.LEFT
                 && (holds || entry.id.equals(it.holder.id()));
     }
@@ -168,9 +168,9 @@ public final class Secrets {
             keepOnly(common);
         }
         pending = List.copyOf(all.subList(now.size(), all.size()));
-        now.forEach(this::expel);
+        now.forEach(this::evict);
         adopt(epochs.with(new Epoch(secret, rotation)));
-        drawWherePending();
+        rotateIfPending();
     }
 
     /// Notes the newest secret that a genuine datagram of `from` named, and asks for it if it is
@@ -198,12 +198,12 @@ public final class Secrets {
         Set<IdentityKey> members = members();
         Set<NodeId> earlier = evictedBefore(theirs);
         Epochs.Choice choice = epochs.choose(theirs, members, list, earlier);
-        boolean stranger = !isNewcomer() && !members.contains(joined.responder().identity());
-        if (stranger && choice != Epochs.Choice.SAME) {
+        boolean unknownPeer = !isJoining() && !members.contains(joined.responder().identity());
+        if (unknownPeer && choice != Epochs.Choice.SAME) {
             return; // an evicted node, or one that an evicted node made up
         }
         switch (choice) {
-            case SAME -> introductions.learn(joined.nodes(), nowNanos);
+            case SAME -> memberImport.learn(joined.nodes(), nowNanos);
             case THEIRS -> takeOver(joined, theirs, nowNanos);
             case BOTH -> {
                 merge(joined, theirs, nowNanos);
@@ -229,16 +229,16 @@ public final class Secrets {
         return earlier;
     }
 
-    private void decline(JoinStep.Joined joined, Epochs theirs, boolean forGood) {
+    private void decline(JoinStep.Joined joined, Epochs theirs, boolean permanent) {
         int tag = theirs.newest().tag();
         if (!epochs.holds(tag)) { // else the other is behind, and will ask us
             Declined before = declined.get(tag);
             long since = before == null ? context.timers().now() : before.sinceNanos;
-            declined.put(tag, new Declined(joined.responder(), since, forGood));
+            declined.put(tag, new Declined(joined.responder(), since, permanent));
         }
     }
 
-    private boolean isNewcomer() {
+    private boolean isJoining() {
         return roster.size() == 0 && vouched.isEmpty();
     }
 
@@ -252,19 +252,19 @@ public final class Secrets {
     /// Takes over the other's secrets, evictions and members. Nodes that are not on its list were
     /// evicted, or joined with a secret that has been replaced.
     private void takeOver(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
-        boolean newcomer = isNewcomer();
+        boolean joiner = isJoining();
         // After a migration, lines that end in the same secret differ in length, and the other's
         // list may lack members that it has not met yet.
         boolean onlyHistory =
                 !vouched.isEmpty() && theirs.newest().secret().equals(epochs.newest().secret());
-        if (!onlyHistory && !isNewsToMembersAlone(joined.responder(), theirs, nowNanos)) {
+        if (!onlyHistory && !isPlainRotation(joined.responder(), theirs, nowNanos)) {
             keepOnly(ids(joined.nodes()));
         }
         // A member believes only signed evictions. A newcomer has no members to lose.
-        List<Eviction> out = newcomer ? joined.news().evictions() : evictions(theirs);
-        out.forEach(this::expel);
+        List<Eviction> out = joiner ? joined.news().evictions() : evictions(theirs);
+        out.forEach(this::evict);
         pending = List.of(); // if others still have these evictions, we will meet them again
-        introductions.learn(joined.nodes(), nowNanos);
+        memberImport.learn(joined.nodes(), nowNanos);
         adopt(theirs);
     }
 
@@ -283,14 +283,14 @@ public final class Secrets {
         vouched.keySet().retainAll(members);
         for (MemberEntry entry : List.copyOf(roster.all())) {
             if (!members.contains(entry.id)) {
-                table.expel(entry.id);
+                table.evict(entry.id);
             }
         }
     }
 
     /// Whether the other line only has a new secret, drawn a moment ago, and no evictions. Then we
     /// keep newcomers that the other has not heard of yet.
-    private boolean isNewsToMembersAlone(NodeRecord giver, Epochs theirs, long nowNanos) {
+    private boolean isPlainRotation(NodeRecord giver, Epochs theirs, long nowNanos) {
         MemberEntry entry = roster.get(giver.id());
         return epochs.since(theirs).isEmpty()
                 && theirs.since(epochs).stream().allMatch(step -> step.evictions().isEmpty())
@@ -306,20 +306,20 @@ public final class Secrets {
         earlier.add(self.id);
         pending = evictions(theirs).stream().filter(it -> !earlier.contains(it.evicted())).toList();
         common = ids(joined.nodes());
-        long wait = context.random().nextLong(DRAW_WITHIN);
-        context.timers().at(nowNanos + wait, (_, _) -> drawWherePending());
+        long wait = context.random().nextLong(ROTATE_WITHIN);
+        context.timers().at(nowNanos + wait, (_, _) -> rotateIfPending());
     }
 
-    private void drawWherePending() {
+    private void rotateIfPending() {
         if (!pending.isEmpty()) {
             outbox.on(new GossipEvent.RotationDue());
         }
     }
 
-    private void expel(Eviction eviction) {
+    private void evict(Eviction eviction) {
         boolean news = note(eviction);
         vouched.remove(eviction.evicted());
-        table.expel(eviction.evicted());
+        table.evict(eviction.evicted());
         if (news) {
             outbox.on(new GossipEvent.Evicted(eviction));
         }
@@ -343,10 +343,10 @@ public final class Secrets {
 
     /// Starts to tell others of the newest secret. Call it once this node's record is published,
     /// which announces it.
-    void startTelling(long nowNanos) {
-        if (!telling && isNewest(announcedTag(self)) && !behind().isEmpty()) {
-            telling = true;
-            context.timers().at(nowNanos, (now, _) -> tell(now));
+    void startAnnouncing(long nowNanos) {
+        if (!announcing && isNewest(announcedTag(self)) && !behind().isEmpty()) {
+            announcing = true;
+            context.timers().at(nowNanos, (now, _) -> announce(now));
         }
     }
 
@@ -360,22 +360,22 @@ public final class Secrets {
 
     private boolean isApart(int tag) {
         Declined it = declined.get(tag);
-        return it != null && it.forGood;
+        return it != null && it.permanent;
     }
 
     /// Sends empty datagrams: each one names our newest secret in its header.
-    private void tell(long nowNanos) {
-        telling = false;
+    private void announce(long nowNanos) {
+        announcing = false;
         List<MemberEntry> behind = behind();
-        List<MemberEntry> told = new ArrayList<>(roster.ring());
-        told.retainAll(behind);
-        told.addAll(Roster.some(OTHERS, behind, null, context.random()));
-        for (MemberEntry entry : told) {
+        List<MemberEntry> notified = new ArrayList<>(roster.ring());
+        notified.retainAll(behind);
+        notified.addAll(Roster.some(OTHERS, behind, null, context.random()));
+        for (MemberEntry entry : notified) {
             context.sender().send(entry, GossipLayout.GOSSIP, 0, new WireWriter());
         }
         if (!behind.isEmpty() && !table.isLeaving()) {
-            telling = true;
-            context.timers().at(nowNanos + TELL_INTERVAL, (now, _) -> tell(now));
+            announcing = true;
+            context.timers().at(nowNanos + ANNOUNCE_INTERVAL, (now, _) -> announce(now));
         }
     }
 }

@@ -42,7 +42,7 @@ final class JoinHandshake implements AutoCloseable {
 
     byte[] writeFirst(byte[] presharedKey, byte[] payload, RandomGenerator random) {
         mixKeyAndHash(presharedKey);
-        byte[] mine = drawEphemeral(random);
+        byte[] mine = generateEphemeral(random);
         mixEphemeral(mine);
         return sealPayload(mine, payload);
     }
@@ -58,7 +58,7 @@ final class JoinHandshake implements AutoCloseable {
     /// The second message; null if their ephemeral key is of small order, which no honest initiator
     /// sends.
     byte @Nullable [] writeSecond(byte[] theirEphemeral, byte[] payload, RandomGenerator random) {
-        byte[] mine = drawEphemeral(random);
+        byte[] mine = generateEphemeral(random);
         mixEphemeral(mine);
         return mixAgreement(theirEphemeral) ? sealPayload(mine, payload) : null;
     }
@@ -93,7 +93,7 @@ final class JoinHandshake implements AutoCloseable {
         blake.wipe();
     }
 
-    private byte[] drawEphemeral(RandomGenerator random) {
+    private byte[] generateEphemeral(RandomGenerator random) {
         random.nextBytes(ephemeral);
         byte[] mine = new byte[LENGTH];
         curve.publicKey(ephemeral, mine);

@@ -88,7 +88,7 @@ public final class JoinResponder implements AutoCloseable {
     private @Nullable ClusterSecret proved;
 
     /// The newcomer that the owner is installing.
-    private @Nullable NodeId newcomer;
+    private @Nullable NodeId joiner;
 
     /// @param secrets the secrets that may join, newest first; at most four are tried. Not
     ///     destroyed here
@@ -161,7 +161,7 @@ public final class JoinResponder implements AutoCloseable {
         // Read this before judging: a node evicted with the newest secret is no longer a member
         // then.
         List<Epoch> epochs = port.epochs();
-        Denial objection = objection(Objects.requireNonNull(newcomer), false);
+        Denial objection = objection(Objects.requireNonNull(joiner), false);
         if (objection != null) {
             List<JoinStep> steps = new ArrayList<>();
             deny(objection, 0, steps);
@@ -170,7 +170,7 @@ public final class JoinResponder implements AutoCloseable {
         List<KnownNode> known = port.known();
         byte[] proof = identity.sign(JoinProof.message(JoinLayout.RESPONDER_PROOF, handshakeHash));
         byte[] welcome = JoinMessage.welcome(own(known), proof, port.descriptor(), epochs);
-        return new JoinAnswer(channel, welcome, port.evictions(), known);
+        return new JoinResponse(channel, welcome, port.evictions(), known);
     }
 
     /// Call it when the stream has ended.
@@ -355,7 +355,7 @@ public final class JoinResponder implements AutoCloseable {
         } else {
             state = State.INSTALL;
             int incarnation = held == null ? 1 : Math.max(1, held.incarnation());
-            newcomer = record.id();
+            joiner = record.id();
             steps.add(
                     new JoinStep.Install(
                             new KnownNode(record, MemberState.ALIVE, incarnation),

@@ -28,10 +28,10 @@ public final class MtuSearch {
 
     /// How often in a row the current size must fail before a new search. If 5 % of all packets are
     /// lost, this happens by chance every few hours; the search then finds the same size again.
-    private static final int DOUBTS = 3;
+    private static final int MAX_LOSSES = 3;
 
     /// How long to wait for the smallest question's answer, and after it for the others.
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -48,7 +48,7 @@ public final class MtuSearch {
     private boolean asking;
     private final NavigableSet<Integer> unanswered = new TreeSet<>();
     private int best;
-    private int doubts;
+    private int losses;
     private long dueNanos;
     private long growthNanos;
 
@@ -75,7 +75,7 @@ public final class MtuSearch {
         low = 0;
         high = 0;
         asking = false;
-        doubts = 0;
+        losses = 0;
         dueNanos = nowNanos;
         growthNanos = nowNanos;
     }
@@ -135,7 +135,7 @@ public final class MtuSearch {
         } else if (best > 0) {
             low = best;
             high = best + 1;
-        } else if (++doubts < DOUBTS) {
+        } else if (++losses < MAX_LOSSES) {
             return true;
         } else {
             search(LEAST_MTU, inUse(), nowNanos);
@@ -144,7 +144,7 @@ public final class MtuSearch {
             return true;
         }
         mtu = low;
-        doubts = 0;
+        losses = 0;
         return false;
     }
 
@@ -154,7 +154,7 @@ public final class MtuSearch {
 
     private List<Integer> ask(long nowNanos) {
         asking = true;
-        dueNanos = nowNanos + PATIENCE_NANOS;
+        dueNanos = nowNanos + TIMEOUT_NANOS;
         best = 0;
         unanswered.clear();
         unanswered.add(SMALL);

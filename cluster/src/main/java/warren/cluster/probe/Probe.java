@@ -25,8 +25,8 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
 
     private static final int MAC_LENGTH = 16;
     private static final int MAC_AT = LENGTH - MAC_LENGTH;
-    private static final int QUESTION = 1;
-    private static final int ANSWER = 2;
+    private static final int REQUEST = 1;
+    private static final int REPLY = 2;
     private static final byte[] V4_MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
     /// Returns the whole datagram.
@@ -34,7 +34,7 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
         WireWriter out =
                 new WireWriter(LENGTH)
                         .u32(MAGIC)
-                        .u8(seen == null ? QUESTION : ANSWER)
+                        .u8(seen == null ? REQUEST : REPLY)
                         .u16(size)
                         .u64(key.ownTag())
                         .u64(counter);
@@ -62,7 +62,7 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
             return null;
         }
         int size = ((datagram[5] & 0xff) << 8) | (datagram[6] & 0xff);
-        return datagram.length == (datagram[4] == QUESTION ? size : LENGTH)
+        return datagram.length == (datagram[4] == REQUEST ? size : LENGTH)
                 ? Arrays.copyOf(datagram, LENGTH)
                 : null;
     }
@@ -91,8 +91,8 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
             return null;
         }
         return switch (kind) {
-            case QUESTION -> new Probe(size, counter, null);
-            case ANSWER -> port == 0 ? null : new Probe(size, counter, endpoint(address, port));
+            case REQUEST -> new Probe(size, counter, null);
+            case REPLY -> port == 0 ? null : new Probe(size, counter, endpoint(address, port));
             default -> null;
         };
     }

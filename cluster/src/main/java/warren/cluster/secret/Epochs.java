@@ -110,8 +110,8 @@ public record Epochs(List<Epoch> held) {
         if (!isDecidedBy(ours, theirOut, ourOut) || !isDecidedBy(others, ourOut, theirOut)) {
             return Choice.APART;
         }
-        boolean oursWillDo = isDrawnBy(others, ourSteps);
-        boolean theirsWillDo = isDrawnBy(ours, theirSteps);
+        boolean oursWillDo = isGeneratedBy(others, ourSteps);
+        boolean theirsWillDo = isGeneratedBy(ours, theirSteps);
         boolean takeOurs = oursWillDo && ourOut.containsAll(theirOut);
         boolean takeTheirs = theirsWillDo && theirOut.containsAll(ourOut);
         if (takeOurs && takeTheirs) {
@@ -140,7 +140,7 @@ public record Epochs(List<Epoch> held) {
     }
 
     /// Whether members drew all these secrets.
-    private static boolean isDrawnBy(Set<IdentityKey> members, List<Rotation> steps) {
+    private static boolean isGeneratedBy(Set<IdentityKey> members, List<Rotation> steps) {
         return steps.stream().allMatch(step -> members.contains(step.author()));
     }
 

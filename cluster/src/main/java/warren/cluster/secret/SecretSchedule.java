@@ -76,7 +76,7 @@ public final class SecretSchedule {
         if (!missing.isEmpty() || listed.stream().anyMatch(it -> it.state() == MemberState.DEAD)) {
             settledNanos = nowNanos + SETTLE_NANOS;
         }
-        String waiting = obstacle(listed, missing);
+        String waiting = blocker(listed, missing);
         long untilTurns =
                 Math.max(adoptedNanos + intervalNanos - nowNanos, settledNanos - nowNanos);
         if (untilTurns >= 0) {
@@ -90,7 +90,7 @@ public final class SecretSchedule {
         return new Decision(Duration.ofNanos(dueIn), waiting);
     }
 
-    private @Nullable String obstacle(List<Member> listed, List<String> missing) {
+    private @Nullable String blocker(List<Member> listed, List<String> missing) {
         List<String> unreachable = new ArrayList<>(missing);
         List<String> behind = new ArrayList<>();
         for (Member member : listed) {

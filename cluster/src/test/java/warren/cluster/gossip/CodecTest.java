@@ -211,8 +211,8 @@ final class CodecTest {
     }
 
     private static boolean isGenuine(byte[] bytes) {
-        RecordJudge judge = new RecordJudge(Nodes.CLUSTER);
-        return judge.parse(bytes) instanceof NodeRecord record && judge.isGenuine(record);
+        RecordJudge verifier = new RecordJudge(Nodes.CLUSTER);
+        return verifier.parse(bytes) instanceof NodeRecord record && verifier.isGenuine(record);
     }
 
     @Test

@@ -77,7 +77,7 @@ final class EvictedNodeTest {
         private final Set<MemoryNode> alone = new HashSet<>();
 
         /// Members that have heard of the eviction.
-        private final Set<MemoryNode> told = new HashSet<>();
+        private final Set<MemoryNode> notified = new HashSet<>();
 
         /// A machine that is gone for good. Members evict it while they are alone.
         private @Nullable MemoryNode broken;
@@ -119,7 +119,7 @@ final class EvictedNodeTest {
             evictor.evict(out);
             run(random.nextInt(4));
             meetAlone(sleepers);
-            members.stream().filter(node -> !told.contains(node)).forEach(alone::add);
+            members.stream().filter(node -> !notified.contains(node)).forEach(alone::add);
             cluster.connect((_, _) -> true);
             for (int i = 0; i < 10; i++) {
                 act();
@@ -129,7 +129,7 @@ final class EvictedNodeTest {
                 evictor.rotate();
             }
             run(60);
-            return judge(evictor);
+            return verify(evictor);
         }
 
         /// Makes an ordinary eviction, so that lines which evict different nodes can meet.
@@ -337,9 +337,9 @@ final class EvictedNodeTest {
                     continue;
                 }
                 if (hasHeard(node)) {
-                    told.add(node);
+                    notified.add(node);
                 }
-                if (told.contains(node)) {
+                if (notified.contains(node)) {
                     assertNull(
                             node.stateOf(out), () -> node + " takes it back\n" + cluster.trace());
                     for (MemoryNode made : madeUp) {
@@ -352,7 +352,7 @@ final class EvictedNodeTest {
         }
 
         /// @return how many members stay apart
-        private int judge(MemoryNode evictor) {
+        private int verify(MemoryNode evictor) {
             ClusterSecret newest = newest(evictor);
             List<MemoryNode> together = new ArrayList<>();
             for (MemoryNode node : members) {
@@ -381,7 +381,7 @@ final class EvictedNodeTest {
                             node.stateOf(other),
                             () -> node + " sees " + other + "\n" + cluster.trace());
                 }
-                assertTrue(told.contains(node), cluster::trace);
+                assertTrue(notified.contains(node), cluster::trace);
             }
             return members.size() - together.size();
         }

@@ -53,8 +53,8 @@ final class GossipSimulationTest {
         MemoryCluster cluster = new MemoryCluster(seed);
         cluster.populate(10);
         cluster.run(40 * SECOND);
-        MemoryNode newcomer = cluster.boot();
-        newcomer.joinInTime(cluster.nodes().get((int) (seed % 10)));
+        MemoryNode joiner = cluster.boot();
+        joiner.joinInTime(cluster.nodes().get((int) (seed % 10)));
         await(cluster, 1, "joined");
     }
 

@@ -159,7 +159,7 @@ final class HostileMemberTest {
     }
 
     /// A fresh core with only `node`'s record and secret, and another judge.
-    private Gossip restarted(MemoryNode node, RecordJudge judge) {
+    private Gossip restarted(MemoryNode node, RecordJudge verifier) {
         return new Gossip(
                 Nodes.CLUSTER,
                 node.identity(),
@@ -168,7 +168,7 @@ final class HostileMemberTest {
                 new Counter(),
                 new Random(1),
                 0,
-                judge);
+                verifier);
     }
 
     @Test
@@ -330,7 +330,7 @@ final class HostileMemberTest {
                         out,
                         new Random(1),
                         0,
-                        cluster.judge());
+                        cluster.verify());
         gossip.learn(nodes, 0);
         out.bytes = 0;
         return gossip;

@@ -153,12 +153,12 @@ final class InventedIdentityTest {
         MemoryNode away = nodes.get(6);
         Set<MemoryNode> astray = new HashSet<>(Set.of(away, nodes.get(7)));
         cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
-        MemoryNode newcomer = cluster.boot();
-        newcomer.join(nodes.get(1));
+        MemoryNode joiner = cluster.boot();
+        joiner.join(nodes.get(1));
         cluster.run(5 * SECOND);
         nodes.getFirst().evict(nodes.get(7));
         cluster.run(5 * SECOND);
-        newcomer.rotate();
+        joiner.rotate();
         MemoryNode invention = cluster.boot();
         astray.add(invention);
         invention.join(away);
@@ -167,7 +167,7 @@ final class InventedIdentityTest {
         cluster.connect((_, _) -> true);
         cluster.run(90 * SECOND);
         List<MemoryNode> members = new ArrayList<>(nodes.subList(0, 6));
-        members.add(newcomer);
+        members.add(joiner);
         assertOut(cluster, invention, members);
     }
 

@@ -58,7 +58,7 @@ final class MemberTableTest {
                 int back = 1 + random.nextInt(9);
                 table.learn(new KnownNode(about, MemberState.ALIVE, back), self.id(), true, now);
             } else if (random.nextInt(20) == 0) {
-                table.expel(about.id());
+                table.evict(about.id());
             } else {
                 boolean alive = random.nextBoolean();
                 int incarnation = Math.min(60_000, entry.incarnation + (alive ? 1 : 0));

@@ -51,7 +51,7 @@ public final class MemoryCluster {
     private final List<MemoryNode> nodes = new ArrayList<>();
     private final Map<IpAddress, MemoryNode> byAddress = new HashMap<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final Judge judge = new Judge();
+    private final Judge verifier = new Judge();
     private final MemoryTrace trace = new MemoryTrace();
     private long nowNanos = 7 * SECOND;
     private long scheduled;
@@ -157,7 +157,7 @@ public final class MemoryCluster {
 
     /// A new node that has not joined a cluster yet.
     public MemoryNode boot() {
-        MemoryNode node = add(judge);
+        MemoryNode node = add(verifier);
         node.start();
         return node;
     }
@@ -183,7 +183,7 @@ public final class MemoryCluster {
     /// Their tunnels have no sessions yet.
     public void populate(int size) {
         for (int i = 0; i < size; i++) {
-            add(judge).start();
+            add(verifier).start();
         }
         List<KnownNode> all = new ArrayList<>();
         for (MemoryNode node : nodes) {
@@ -320,8 +320,8 @@ public final class MemoryCluster {
         note(by + " declares " + who + " dead, which is not");
     }
 
-    RecordJudge judge() {
-        return judge;
+    RecordJudge verify() {
+        return verifier;
     }
 
     GossipSeal seal(Identity identity) {

@@ -50,7 +50,7 @@ public final class MemoryNode {
     private final int index;
     private final Identity identity;
     private final IpAddress address;
-    private final RecordJudge judge;
+    private final RecordJudge verifier;
     private final MemoryTunnel tunnel;
     private final List<GossipEvent> events = new ArrayList<>();
     private @Nullable Gossip gossip;
@@ -85,13 +85,13 @@ public final class MemoryNode {
     private boolean epochsChanged;
     private boolean rotationDue;
 
-    /// @param judge may share what other nodes have verified
-    MemoryNode(MemoryCluster cluster, int index, Identity identity, RecordJudge judge) {
+    /// @param verifier may share what other nodes have verified
+    MemoryNode(MemoryCluster cluster, int index, Identity identity, RecordJudge verifier) {
         this.cluster = cluster;
         this.index = index;
         this.identity = identity;
         this.address = NodeAddress.of(Nodes.CLUSTER, identity.id());
-        this.judge = judge;
+        this.verifier = verifier;
         this.tunnel = new MemoryTunnel(cluster, this);
         this.epochs = List.of(new Epoch(cluster.secret(), null));
     }
@@ -171,7 +171,7 @@ public final class MemoryNode {
                         new Outbox(),
                         new Random(cluster.random().nextLong()),
                         cluster.now(),
-                        judge,
+                        verifier,
                         cluster.seal(identity));
         gossip.resume(epochs, evictions);
         updateViews(true);
@@ -424,7 +424,7 @@ public final class MemoryNode {
 
     private void admit(JoinStep.Install install, MemoryNode from) {
         cluster.beforeInstall().run();
-        gossip().admit(install.newcomer(), install.tag(), cluster.now());
+        gossip().admit(install.joiner(), install.tag(), cluster.now());
         settle();
         tunnel.install(from);
         cluster.afterInstall().run();

@@ -93,12 +93,12 @@ final class RotationSimulationTest {
     void aNodeThatJoinsDuringARotationStays() {
         MemoryCluster cluster = formed(6, 20);
         cluster.run(60 * SECOND);
-        MemoryNode newcomer = cluster.boot();
-        newcomer.join(cluster.nodes().get(1));
+        MemoryNode joiner = cluster.boot();
+        joiner.join(cluster.nodes().get(1));
         cluster.nodes().get(4).rotate();
         awaitOneEpoch(cluster, 10, 2);
         awaitAgreement(cluster, 10);
-        assertEquals(6, newcomer.gossip().members().size());
+        assertEquals(6, joiner.gossip().members().size());
     }
 
     /// A member that was down let it in, with a token from before the rotation.
@@ -458,10 +458,10 @@ final class RotationSimulationTest {
         MemoryNode lone = cluster.nodes().get(5);
         cluster.connect((a, b) -> (a == lone) == (b == lone));
         lone.rotate();
-        MemoryNode newcomer = cluster.boot();
-        newcomer.join(cluster.nodes().get(1));
+        MemoryNode joiner = cluster.boot();
+        joiner.join(cluster.nodes().get(1));
         cluster.run(5 * SECOND);
-        newcomer.evict(cluster.nodes().get(4));
+        joiner.evict(cluster.nodes().get(4));
         cluster.run(20 * SECOND);
         cluster.connect((_, _) -> true);
         cluster.run(60 * SECOND);

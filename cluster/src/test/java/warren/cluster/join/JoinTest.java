@@ -37,7 +37,7 @@ final class JoinTest {
     private static final ClusterSecret SECRET = Nodes.secret(1);
     private static final String HOST = "192.0.2.1:51821";
 
-    private final Identity newcomer = Nodes.identity(1);
+    private final Identity joiner = Nodes.identity(1);
     private final Identity member = Nodes.identity(2);
     private final List<KnownNode> known = new ArrayList<>();
     private final Set<NodeId> evicted = new HashSet<>();
@@ -61,7 +61,7 @@ final class JoinTest {
         }
         List<JoinStep> ends = run(initiator(SECRET), responder());
         assertEquals(1, installed.size());
-        assertEquals(newcomer.id(), installed.getFirst().record().id());
+        assertEquals(joiner.id(), installed.getFirst().record().id());
         JoinStep.Joined joined = assertInstanceOf(JoinStep.Joined.class, ends.getLast());
         assertEquals(known, joined.nodes());
         assertEquals("lab", joined.cluster().name());
@@ -120,8 +120,8 @@ final class JoinTest {
     @Test
     void theRightSecretOfAnotherClusterIsRefused() {
         ClusterId other = new ClusterId(5);
-        NodeRecord record = NodeRecord.sign(Nodes.content("new", 1), newcomer, other);
-        JoinInitiator initiator = new JoinInitiator(HOST, other, SECRET, newcomer, record, random);
+        NodeRecord record = NodeRecord.sign(Nodes.content("new", 1), joiner, other);
+        JoinInitiator initiator = new JoinInitiator(HOST, other, SECRET, joiner, record, random);
         assertEquals(JoinFailure.WRONG_SECRET, failure(run(initiator, responder())));
     }
 
@@ -163,7 +163,7 @@ final class JoinTest {
             known.add(own);
         }
         isMember = true;
-        known.add(new KnownNode(Nodes.record(newcomer, "new", 1), MemberState.ALIVE, 1));
+        known.add(new KnownNode(Nodes.record(joiner, "new", 1), MemberState.ALIVE, 1));
         JoinStep.Joined joined =
                 assertInstanceOf(
                         JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
@@ -249,14 +249,14 @@ final class JoinTest {
 
     @Test
     void anEvictedNodeIsDenied() {
-        evicted.add(newcomer.id());
+        evicted.add(joiner.id());
         assertEquals(JoinFailure.EVICTED, failure(run(initiator(SECRET), responder())));
         assertTrue(installed.isEmpty());
     }
 
     @Test
     void aNodeKnownWithANewerRecordIsToldWhichNumberToExceed() {
-        known.add(KnownNode.unheard(Nodes.record(newcomer, "new", 41)));
+        known.add(KnownNode.unheard(Nodes.record(joiner, "new", 41)));
         JoinStep.Failed failed =
                 assertInstanceOf(
                         JoinStep.Failed.class, run(initiator(SECRET), responder()).getLast());
@@ -267,7 +267,7 @@ final class JoinTest {
 
     @Test
     void aKnownNodeComesBackWithItsIncarnation() {
-        known.add(new KnownNode(Nodes.record(newcomer, "new", 1), MemberState.DEAD, 9));
+        known.add(new KnownNode(Nodes.record(joiner, "new", 1), MemberState.DEAD, 9));
         run(initiator(SECRET), responder());
         assertEquals(MemberState.ALIVE, installed.getFirst().state());
         assertEquals(9, installed.getFirst().incarnation());
@@ -277,7 +277,7 @@ final class JoinTest {
     void anotherNodesRecordProvesNothing() {
         NodeRecord stolen = Nodes.record(Nodes.identity(5), "victim", 8);
         JoinInitiator thief =
-                new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, newcomer, stolen, random);
+                new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, joiner, stolen, random);
         assertEquals(JoinFailure.BAD_PROOF, failure(run(thief, responder())));
         assertTrue(installed.isEmpty());
     }
@@ -352,8 +352,8 @@ final class JoinTest {
     }
 
     private JoinInitiator initiator(ClusterSecret secret) {
-        NodeRecord record = Nodes.record(newcomer, "new", 1);
-        return new JoinInitiator(HOST, Nodes.CLUSTER, secret, newcomer, record, random);
+        NodeRecord record = Nodes.record(joiner, "new", 1);
+        return new JoinInitiator(HOST, Nodes.CLUSTER, secret, joiner, record, random);
     }
 
     private JoinResponder responder() {
@@ -419,7 +419,7 @@ final class JoinTest {
     }
 
     private void install(JoinStep.Install step) {
-        installed.add(step.newcomer());
+        installed.add(step.joiner());
     }
 
     private final class Port implements JoinResponder.Cluster {

@@ -304,17 +304,18 @@ public final class Rtnetlink implements AutoCloseable {
         socket.close();
     }
 
-    private void addressNew(String verb, int flags, AssignedAddress address) throws IOException {
+    private void addressNew(String subcommand, int flags, AssignedAddress address)
+            throws IOException {
         execute(
-                "address " + verb + " " + address.cidr() + " link " + address.link(),
+                "address " + subcommand + " " + address.cidr() + " link " + address.link(),
                 RtnetlinkConstants.RTM_NEWADDR,
                 flags,
                 AddressCodec.encode(address));
     }
 
-    private void routeNew(String verb, int flags, Route route) throws IOException {
+    private void routeNew(String subcommand, int flags, Route route) throws IOException {
         execute(
-                "route " + verb + " " + route.destination(),
+                "route " + subcommand + " " + route.destination(),
                 RtnetlinkConstants.RTM_NEWROUTE,
                 flags,
                 RouteCodec.encode(route));

@@ -41,7 +41,7 @@ final class DeviceControl implements UapiTarget {
     private final StoredTimestamps timestamps;
     private final TunLink link;
     private final ListenPort listenPort;
-    private final InnerSide inner;
+    private final TunnelRoutes inner;
     private final LongSupplier nanoClock;
 
     @GuardedBy("lock")
@@ -72,14 +72,14 @@ final class DeviceControl implements UapiTarget {
     /// Why the device is down although its interface is up; null otherwise. Retries are silent, but
     /// a request that sets the port gets the error.
     @GuardedBy("lock")
-    private @Nullable ErrnoException portTrouble;
+    private @Nullable ErrnoException portError;
 
     DeviceControl(
             Device device,
             StoredTimestamps timestamps,
             TunLink link,
             ListenPort listenPort,
-            InnerSide inner,
+            TunnelRoutes inner,
             Sender sender,
             LongSupplier nanoClock) {
         this.device = device;
@@ -160,7 +160,7 @@ final class DeviceControl implements UapiTarget {
             if (wanted && !device.isUp()) {
                 up();
             } else if (!wanted) {
-                portTrouble = null;
+                portError = null;
                 if (device.isUp()) {
                     down();
                 }
@@ -270,8 +270,8 @@ final class DeviceControl implements UapiTarget {
     @GuardedBy("lock")
     private void listen(int wanted) throws ErrnoException {
         if (wanted != 0 && wanted == port) {
-            if (portTrouble != null) {
-                throw portTrouble;
+            if (portError != null) {
+                throw portError;
             }
             return;
         }
@@ -311,15 +311,15 @@ final class DeviceControl implements UapiTarget {
         reserving = false;
         try {
             listenPort.bind(port, mark);
-            portTrouble = null;
+            portError = null;
         } catch (ErrnoException e) {
-            if (portTrouble == null || portTrouble.errno() != e.errno()) {
+            if (portError == null || portError.errno() != e.errno()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "The device stays down until its port can be opened: {0}",
                         e.getMessage());
             }
-            portTrouble = e;
+            portError = e;
             return;
         }
         listenPort.startSending(); // the loops may start a handshake as soon as the device is up

@@ -35,7 +35,7 @@ final class ReceiveLoop {
     private final Device device;
     private final LaneSocket socket;
     private final TunLink link;
-    private final Ending ending;
+    private final Shutdown shutdown;
     private final EventFd wake;
     private final LongSupplier nanoClock;
 
@@ -59,7 +59,7 @@ final class ReceiveLoop {
         this.device = parts.device();
         this.socket = lane.socket();
         this.link = parts.link();
-        this.ending = parts.ending();
+        this.shutdown = parts.shutdown();
         this.nanoClock = parts.nanoClock();
         this.wake = lane.wakeReceive();
         Offloads offloads = parts.offloads();
@@ -76,7 +76,7 @@ final class ReceiveLoop {
     }
 
     void run() throws ErrnoException {
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             try (Arena arena = Arena.ofConfined()) {
                 serve(arena);
             }
@@ -90,14 +90,14 @@ final class ReceiveLoop {
         int changed = poll.add(wake.fd(), Poll.READ);
         int v4 = socket.addTo(poll, true);
         int v6 = socket.addTo(poll, false);
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             poll.await(-1);
             if (poll.readable(changed)) {
                 return;
             }
             boolean more4 = v4 >= 0 && poll.readable(v4);
             boolean more6 = v6 >= 0 && poll.readable(v6);
-            while ((more4 || more6) && !ending.isDue()) {
+            while ((more4 || more6) && !shutdown.isDue()) {
                 more4 = more4 && receive(true);
                 more6 = more6 && receive(false);
             }

@@ -12,18 +12,18 @@ import warren.linux.errno.ErrnoException;
 final class SharedLoop {
     private final TransmitLoop transmit;
     private final ReceiveLoop receive;
-    private final Ending ending;
+    private final Shutdown shutdown;
     private final Lane lane;
 
-    SharedLoop(TransmitLoop transmit, ReceiveLoop receive, Ending ending, Lane lane) {
+    SharedLoop(TransmitLoop transmit, ReceiveLoop receive, Shutdown shutdown, Lane lane) {
         this.transmit = transmit;
         this.receive = receive;
-        this.ending = ending;
+        this.shutdown = shutdown;
         this.lane = lane;
     }
 
     void run() throws ErrnoException {
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             try (Arena arena = Arena.ofConfined()) {
                 serve(arena);
             }
@@ -39,7 +39,7 @@ final class SharedLoop {
         int v4 = lane.socket().addTo(poll, true);
         int v6 = lane.socket().addTo(poll, false);
         boolean more = false;
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             poll.await(more ? 0 : -1);
             if (poll.readable(changed)) {
                 return;

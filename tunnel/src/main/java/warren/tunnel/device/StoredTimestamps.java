@@ -49,7 +49,7 @@ final class StoredTimestamps implements TimestampSource {
     StoredTimestamps(InstantSource clock, Path directory) {
         this.clock = clock;
         this.directory = directory;
-        this.current = unkept();
+        this.current = inMemory();
     }
 
     @Override
@@ -68,7 +68,7 @@ final class StoredTimestamps implements TimestampSource {
             }
             owner = key;
             if (key == null) {
-                current = unkept();
+                current = inMemory();
                 return;
             }
             Path file = file(key);
@@ -95,7 +95,7 @@ final class StoredTimestamps implements TimestampSource {
         return directory.resolve("handshake-" + hash(key));
     }
 
-    private TimestampSource unkept() {
+    private TimestampSource inMemory() {
         return new IncreasingTimestamps(clock, Tai64n.ZERO, IncreasingTimestamps.Reservation.NONE);
     }
 

@@ -12,19 +12,19 @@ final class TimerLoop {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DeviceControl control;
-    private final Ending ending;
+    private final Shutdown shutdown;
     private final LongSupplier nanoClock;
 
-    TimerLoop(DeviceControl control, Ending ending, LongSupplier nanoClock) {
+    TimerLoop(DeviceControl control, Shutdown shutdown, LongSupplier nanoClock) {
         this.control = control;
-        this.ending = ending;
+        this.shutdown = shutdown;
         this.nanoClock = nanoClock;
     }
 
     /// Runs until the device ends; whoever ends it unparks this thread.
     void run() {
         long nextTick = nanoClock.getAsLong();
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             if (nextTick - nanoClock.getAsLong() <= 0) {
                 control.followInterface();
                 nextTick = nanoClock.getAsLong() + TICK_NANOS;

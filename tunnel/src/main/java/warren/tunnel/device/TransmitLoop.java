@@ -9,8 +9,8 @@ import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 import warren.linux.tun.TunQueue;
 import warren.linux.tun.VnetHeader;
+import warren.tunnel.packet.BatchLayout;
 import warren.tunnel.packet.BatchSize;
-import warren.tunnel.packet.PacketRoom;
 import warren.tunnel.packet.Segmenter;
 import warren.wireguard.Device;
 import warren.wireguard.Outbox;
@@ -26,12 +26,12 @@ final class TransmitLoop {
     private final Device device;
     private final DeviceControl control;
     private final TunLink link;
-    private final Ending ending;
+    private final Shutdown shutdown;
     private final LongSupplier nanoClock;
 
     // Owned by the loop.
     private final Sender sender;
-    private final PacketRoom room;
+    private final BatchLayout room;
     private final Segmenter segmenter = new Segmenter();
     private final PeerRuns runs = new PeerRuns(BatchSize.SEND_PACKETS);
     private final MemorySegment incoming;
@@ -50,10 +50,10 @@ final class TransmitLoop {
         this.device = parts.device();
         this.control = parts.control();
         this.link = parts.link();
-        this.ending = parts.ending();
+        this.shutdown = parts.shutdown();
         this.nanoClock = parts.nanoClock();
         this.sender = new Sender(arena, lane.socket(), parts.sendErrors(), parts.offloads().gso());
-        this.room = new PacketRoom(arena);
+        this.room = new BatchLayout(arena);
         this.incoming =
                 arena.allocate(VnetHeader.LENGTH + BatchSize.PACKET_BYTES, BatchSize.ALIGNMENT);
         this.readAt = queue.hasHeader() ? 0 : VnetHeader.LENGTH;
@@ -64,7 +64,7 @@ final class TransmitLoop {
     }
 
     void run() throws ErrnoException {
-        while (!ending.isDue()) {
+        while (!shutdown.isDue()) {
             if (!forward()) {
                 poll.await(-1);
             }

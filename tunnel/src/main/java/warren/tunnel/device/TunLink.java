@@ -13,13 +13,13 @@ import warren.linux.tun.Tun;
 /// one that is down does no harm.
 final class TunLink {
     private final Tun tun;
-    private final Ending ending;
+    private final Shutdown shutdown;
     private volatile int mtu;
 
     /// Gives a new interface its MTU. If it was moved already, whoever moved it sets the MTU.
-    TunLink(Tun tun, Ending ending) throws ErrnoException {
+    TunLink(Tun tun, Shutdown shutdown) throws ErrnoException {
         this.tun = tun;
-        this.ending = ending;
+        this.shutdown = shutdown;
         this.mtu = TunnelOptions.DEFAULT_MTU;
         try {
             tun.mtu(mtu);
@@ -59,7 +59,7 @@ final class TunLink {
             if (isMoved(e)) {
                 return true;
             }
-            ending.because(Ending.Reason.INTERFACE_DELETED);
+            shutdown.because(Shutdown.Reason.INTERFACE_DELETED);
             return false;
         }
     }

@@ -10,6 +10,6 @@ record TunnelParts(
         DeviceControl control,
         TunLink link,
         SendErrors sendErrors,
-        Ending ending,
+        Shutdown shutdown,
         Offloads offloads,
         LongSupplier nanoClock) {}

@@ -18,7 +18,7 @@ import warren.tunnel.uapi.UapiSocket;
 import warren.wireguard.Device;
 
 /// One running userspace WireGuard interface: TUN device, sockets, packet loops, timer and UAPI.
-/// [#start] puts it together. The first [Ending.Reason] ends it; then the thread that calls
+/// [#start] puts it together. The first [Shutdown.Reason] ends it; then the thread that calls
 /// [#close] takes it down.
 ///
 /// | thread      | owns                                   |
@@ -39,12 +39,12 @@ public final class UserspaceDevice implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Arena arena = Arena.ofShared();
-    private final Ending ending = new Ending();
+    private final Shutdown shutdown = new Shutdown();
     private final List<Thread> loops = new ArrayList<>();
     private final Tun tun;
     private final List<Lane> lanes;
     private final DeviceControl control;
-    private final InnerSide inner;
+    private final TunnelRoutes inner;
     private final LinkWatch watch;
     private final Thread timer;
 
@@ -89,7 +89,7 @@ public final class UserspaceDevice implements AutoCloseable {
         this.lanes = Lane.of(tun, offloads.gro());
         List<LaneSocket> sockets = lanes.stream().map(Lane::socket).toList();
         SendErrors sendErrors = new SendErrors();
-        TunLink link = new TunLink(tun, ending);
+        TunLink link = new TunLink(tun, shutdown);
         SecureRandom random = new SecureRandom();
         StoredTimestamps timestamps =
                 new StoredTimestamps(InstantSource.system(), options.stateDirectory());
@@ -101,7 +101,7 @@ public final class UserspaceDevice implements AutoCloseable {
                         timestamps,
                         InstantSource.system());
         int index = link.index();
-        this.inner = InnerSide.open(index);
+        this.inner = TunnelRoutes.open(index);
         device.avoid(inner);
         Sender sender = new Sender(arena, sockets.getFirst(), sendErrors, offloads.gso());
         ListenPort port = new ListenPort(sockets);
@@ -109,11 +109,11 @@ public final class UserspaceDevice implements AutoCloseable {
                 new DeviceControl(device, timestamps, link, port, inner, sender, System::nanoTime);
         TunnelParts parts =
                 new TunnelParts(
-                        device, control, link, sendErrors, ending, offloads, System::nanoTime);
+                        device, control, link, sendErrors, shutdown, offloads, System::nanoTime);
         List<PacketLoops> packetLoops =
                 lanes.stream().map(lane -> new PacketLoops(arena, parts, lane)).toList();
         this.watch = LinkWatch.open(control, index);
-        TimerLoop clock = new TimerLoop(control, ending, System::nanoTime);
+        TimerLoop clock = new TimerLoop(control, shutdown, System::nanoTime);
         boolean shared = options.shared() && lanes.size() == 1;
         packetLoops.forEach(pair -> start(pair, options.name(), shared));
         loop(options.name() + "-link", watch::run);
@@ -136,7 +136,9 @@ public final class UserspaceDevice implements AutoCloseable {
         try {
             server =
                     UapiServer.start(
-                            socket, control, () -> ending.because(Ending.Reason.SOCKET_REMOVED));
+                            socket,
+                            control,
+                            () -> shutdown.because(Shutdown.Reason.SOCKET_REMOVED));
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -150,23 +152,23 @@ public final class UserspaceDevice implements AutoCloseable {
 
     /// Asks the device to end; returns at once.
     public void stop() {
-        ending.because(Ending.Reason.STOPPED);
+        shutdown.because(Shutdown.Reason.STOPPED);
     }
 
     public boolean isRunning() {
-        return !ending.isDue();
+        return !shutdown.isDue();
     }
 
     /// Waits until the device has a reason to end.
-    public Ending.Reason await() {
-        return ending.await();
+    public Shutdown.Reason await() {
+        return shutdown.await();
     }
 
     /// Takes everything down: UAPI first, so that no request changes a device that is going down,
     /// then loops, sockets and the interface. Returns when nothing is left.
     @Override
     public void close() throws IOException {
-        ending.because(Ending.Reason.STOPPED);
+        shutdown.because(Shutdown.Reason.STOPPED);
         if (server != null) {
             server.close();
         }
@@ -193,7 +195,7 @@ public final class UserspaceDevice implements AutoCloseable {
 
     private void start(PacketLoops pair, String name, boolean shared) {
         if (shared) {
-            var both = new SharedLoop(pair.transmit, pair.receive, ending, pair.lane);
+            var both = new SharedLoop(pair.transmit, pair.receive, shutdown, pair.lane);
             loop(name + "-io", both::run);
         } else {
             loop(name + "-tx" + pair.suffix, pair.transmit::run);
@@ -214,11 +216,11 @@ public final class UserspaceDevice implements AutoCloseable {
         } catch (ErrnoException e) {
             if (!interfaceIsGone()) {
                 LOG.log(System.Logger.Level.ERROR, "A packet loop failed", e);
-                ending.because(Ending.Reason.FAILED);
+                shutdown.because(Shutdown.Reason.FAILED);
             }
         } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.ERROR, "A packet loop failed", e);
-            ending.because(Ending.Reason.FAILED);
+            shutdown.because(Shutdown.Reason.FAILED);
             throw e;
         }
     }
@@ -228,7 +230,7 @@ public final class UserspaceDevice implements AutoCloseable {
             tun.name();
             return false;
         } catch (ErrnoException _) { // the interface was deleted
-            ending.because(Ending.Reason.INTERFACE_DELETED);
+            shutdown.because(Shutdown.Reason.INTERFACE_DELETED);
             return true;
         }
     }

@@ -115,7 +115,7 @@ public final class Segmenter {
     /// Puts packets into `room` until there are no more or the room is full.
     ///
     /// @return whether all packets are in the room
-    public boolean fill(PacketRoom room) {
+    public boolean fill(BatchLayout room) {
         if (whole) {
             if (!room.has(length)) {
                 return false;
@@ -136,7 +136,7 @@ public final class Segmenter {
         return true;
     }
 
-    private void copyWhole(PacketRoom room) {
+    private void copyWhole(BatchLayout room) {
         int to = room.place(length);
         MemorySegment target = room.batch.memory;
         MemorySegment.copy(memory, packet, target, to, length);
@@ -146,7 +146,7 @@ public final class Segmenter {
         }
     }
 
-    private void emit(PacketRoom room, int piece) {
+    private void emit(BatchLayout room, int piece) {
         int segment = headers + piece;
         int to = room.place(segment);
         MemorySegment target = room.batch.memory;

@@ -47,7 +47,7 @@ final class Forwarder {
             long offset,
             int length,
             long nowNanos) {
-        Member receiver = meant(members, sender, memory, offset, length, nowNanos);
+        Member receiver = addressee(members, sender, memory, offset, length, nowNanos);
         if (receiver == null) {
             lost++;
             return null;
@@ -67,7 +67,7 @@ final class Forwarder {
         return limited;
     }
 
-    private @Nullable Member meant(
+    private @Nullable Member addressee(
             Members members,
             Member sender,
             MemorySegment memory,
@@ -84,7 +84,7 @@ final class Forwarder {
                 long named = offset + MessageLayout.RESPONSE_RECEIVER;
                 Member receiver =
                         kind == MessageKind.INITIATION
-                                ? invited(members, memory, offset)
+                                ? initiationTarget(members, memory, offset)
                                 : named(members, sender, memory, named, second);
                 int index = memory.get(MessageLayout.LE32, offset + MessageLayout.SENDER);
                 boolean usable =
@@ -115,7 +115,7 @@ final class Forwarder {
 
     /// The member whose public key made the initiation's mac1. Current keys go first, so that a
     /// member cannot divert handshakes by announcing another's key as its next.
-    private @Nullable Member invited(Members members, MemorySegment memory, long offset) {
+    private @Nullable Member initiationTarget(Members members, MemorySegment memory, long offset) {
         MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, initiation, 0, initiation.length);
         for (int rank = 0; rank < RotatedKeys.MAX; rank++) {
             for (int i = 0; i < members.all.size(); i++) {

@@ -35,7 +35,7 @@ final class RelayLoop {
     private final SendBatch toV6;
 
     private long bytes;
-    private long strangers;
+    private long unknownSenders;
     private long refused;
     private long reportedNanos = System.nanoTime();
 
@@ -97,7 +97,7 @@ final class RelayLoop {
                             received.sourceLow(slot),
                             received.sourcePort(slot));
             if (sender == null || received.truncated(slot)) {
-                strangers++;
+                unknownSenders++;
             } else {
                 sender.heard(received, slot);
                 forward(members, sender, slot, now);
@@ -160,7 +160,7 @@ final class RelayLoop {
                 "Relayed since the start: bytes={0}; dropped: unauthenticated={1}"
                         + " lost={2} limited={3} refused={4}",
                 Long.toString(bytes),
-                Long.toString(strangers),
+                Long.toString(unknownSenders),
                 Long.toString(forwarder.lost()),
                 Long.toString(forwarder.limited()),
                 Long.toString(refused));

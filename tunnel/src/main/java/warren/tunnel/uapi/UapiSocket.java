@@ -54,8 +54,8 @@ public final class UapiSocket implements AutoCloseable {
             Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(ownerOnly));
         }
         Path path = directory.resolve(name + ".sock");
-        Path workshop = Files.createTempDirectory(directory, ".new");
-        Path bound = workshop.resolve("s");
+        Path temporary = Files.createTempDirectory(directory, ".new");
+        Path bound = temporary.resolve("s");
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.bind(UnixDomainSocketAddress.of(bound), BACKLOG);
@@ -67,7 +67,7 @@ public final class UapiSocket implements AutoCloseable {
             throw e;
         } finally {
             Files.deleteIfExists(bound);
-            Files.deleteIfExists(workshop);
+            Files.deleteIfExists(temporary);
         }
     }
 

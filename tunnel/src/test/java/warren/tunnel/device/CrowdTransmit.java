@@ -9,8 +9,8 @@ import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 import warren.linux.tun.Tun;
 import warren.linux.tun.VnetHeader;
+import warren.tunnel.packet.BatchLayout;
 import warren.tunnel.packet.BatchSize;
-import warren.tunnel.packet.PacketRoom;
 import warren.tunnel.packet.Segmenter;
 import warren.wireguard.IpHeader;
 import warren.wireguard.Outbox;
@@ -26,7 +26,7 @@ final class CrowdTransmit {
     private final Crowd crowd;
     private final Tun tun;
     private final Sender sender;
-    private final PacketRoom room;
+    private final BatchLayout room;
     private final Segmenter segmenter = new Segmenter();
     private final MemorySegment incoming;
     private final Outbox outbox = new Outbox();
@@ -36,7 +36,7 @@ final class CrowdTransmit {
         this.crowd = crowd;
         this.tun = crowd.tun();
         this.sender = crowd.sender(arena);
-        this.room = new PacketRoom(arena);
+        this.room = new BatchLayout(arena);
         room.clear(TunnelOptions.DEFAULT_MTU);
         this.incoming =
                 arena.allocate(VnetHeader.LENGTH + BatchSize.PACKET_BYTES, BatchSize.ALIGNMENT);

@@ -58,7 +58,7 @@ class DeviceControlTest {
         Set<State> states = new LinkedHashSet<>();
         try (Arena arena = Arena.ofConfined();
                 Tun tun = Tun.open("wtnac");
-                InnerSide inner = InnerSide.open(tun.index());
+                TunnelRoutes inner = TunnelRoutes.open(tun.index());
                 EventFd changed = EventFd.open();
                 LaneSocket socket = new LaneSocket(changed, false)) {
             LongSupplier clock =
@@ -70,7 +70,7 @@ class DeviceControlTest {
                     new DeviceControl(
                             device,
                             timestamps,
-                            new TunLink(tun, new Ending()),
+                            new TunLink(tun, new Shutdown()),
                             new ListenPort(List.of(socket)),
                             inner,
                             new Sender(arena, socket, new SendErrors(), false),

@@ -229,7 +229,7 @@ final class CoalescerTest {
         List<byte[]> out = new ArrayList<>();
         Segmenter segmenter = new Segmenter();
         try (Arena confined = Arena.ofConfined()) {
-            PacketRoom room = new PacketRoom(confined);
+            BatchLayout room = new BatchLayout(confined);
             MemorySegment memory = confined.allocate(VnetHeader.LENGTH + 65_535);
             int offset = headers.size() - packets.size();
             for (int i = 0; i < packets.size(); i++) {

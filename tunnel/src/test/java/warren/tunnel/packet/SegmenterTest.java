@@ -22,7 +22,7 @@ final class SegmenterTest {
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment incoming = arena.allocate(VnetHeader.LENGTH + 65_535);
-    private final PacketRoom room = new PacketRoom(arena);
+    private final BatchLayout room = new BatchLayout(arena);
     private final Segmenter segmenter = new Segmenter();
 
     @AfterEach

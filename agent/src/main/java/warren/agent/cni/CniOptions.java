@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.cni;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.agent.cni.CniException.Code;
+import warren.agent.container.ContainerNames;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// What an `ADD` may ask for besides a network
+/// ([conventions](https://github.com/containernetworking/cni/blob/main/CONVENTIONS.md)).
+///
+/// @param address one, or a separate network for any of its; null for any of the common network
+/// @param names its DNS names
+record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
+    private static final String ONE_ADDRESS =
+            "request one IPv4 address of the overlay network; the IPv6 address is derived from it";
+
+    static CniOptions of(CniCall call, ClusterDescriptor cluster) throws CniException {
+        JsonNode ipam = call.configuration().path("ipam");
+        if (ipam.isValueNode() ? !ipam.isNull() : !ipam.isEmpty()) {
+            throw new CniException(
+                    Code.UNSUPPORTED_FIELD,
+                    "not supported in the network configuration: ipam: " + ipam,
+                    "remove it: the agent assigns addresses");
+        }
+        ContainerNetwork network = network(call, cluster.network());
+        return new CniOptions(requested(network, address(call, cluster.id())), names(call));
+    }
+
+    /// Podman passes aliases by network name (capability `aliases`), and nerdctl the host name.
+    private static ContainerNames names(CniCall call) throws CniException {
+        String pod = call.argument("K8S_POD_NAME");
+        String network = call.configuration().path("name").stringValue("");
+        JsonNode listed = call.configuration().at("/runtimeConfig/aliases").path(network);
+        List<String> aliases =
+                Stream.concat(
+                                listed.valueStream().map(alias -> alias.stringValue("")),
+                                Stream.ofNullable(call.argument("NERDCTL_CNI_DHCP_HOSTNAME")))
+                        .filter(alias -> !alias.isEmpty())
+                        .toList();
+        return ContainerNames.of(
+                pod == null || pod.isEmpty() ? call.container() : pod, aliases, network);
+    }
+
+    /// The network of the configuration: a separate one where it names a subnet.
+    private static ContainerNetwork network(CniCall call, OverlayNetwork overlay)
+            throws CniException {
+        JsonNode subnet = call.configuration().path("subnet");
+        if (subnet.isMissingNode()) {
+            return overlay.common();
+        }
+        try {
+            IpPrefix prefix = IpPrefix.parseExact(subnet.asString());
+            ContainerNetwork network = overlay.around(prefix.address());
+            if (network.prefix().equals(prefix)) {
+                return network;
+            }
+        } catch (IllegalArgumentException _) {
+            // Said below, together with what is none of the networks.
+        }
+        throw new CniException(
+                Code.CONFIGURATION, "subnet: " + subnet + " is no network", overlay.networks());
+    }
+
+    private static @Nullable IpPrefix requested(
+            ContainerNetwork network, @Nullable IpAddress address) throws CniException {
+        try {
+            return network.wish(address);
+        } catch (IllegalArgumentException e) {
+            throw new CniException(
+                    Code.CONFIGURATION,
+                    String.valueOf(e.getMessage()),
+                    "request an address in this network, or set `subnet` to the other"
+                            + " network");
+        }
+    }
+
+    /// From the first place that names one: the capability `ips`, `args`, and at last `CNI_ARGS`.
+    private static @Nullable IpAddress address(CniCall call, ClusterId cluster)
+            throws CniException {
+        String argument = call.argument("IP");
+        for (String place : List.of("/runtimeConfig/ips", "/args/cni/ips")) {
+            List<String> listed =
+                    call.configuration()
+                            .at(place)
+                            .valueStream()
+                            .map(ip -> ip.stringValue(""))
+                            .toList();
+            if (!listed.isEmpty()) {
+                return ipv4Of(listed, cluster, Code.CONFIGURATION, "ips: ");
+            }
+        }
+        return argument == null
+                ? null
+                : ipv4Of(List.of(argument), cluster, Code.VARIABLES, "CNI_ARGS: IP=");
+    }
+
+    /// The one IPv4 address of a request. The request may repeat it and add the IPv6 address that
+    /// is derived from it, as `podman network reload` and checkpoint restore do.
+    private static IpAddress ipv4Of(
+            List<String> requested, ClusterId cluster, Code code, String place)
+            throws CniException {
+        Set<IpAddress> addresses = new LinkedHashSet<>();
+        for (String text : requested) {
+            addresses.add(parse(code, place, text));
+        }
+        String all = String.join(", ", requested);
+        List<IpAddress> ipv4 = addresses.stream().filter(IpAddress::isV4).toList();
+        if (ipv4.isEmpty()) {
+            throw new CniException(code, place + all + " has no IPv4 address", ONE_ADDRESS);
+        }
+        if (ipv4.size() > 1) {
+            throw new CniException(code, "asked for several addresses: " + all, ONE_ADDRESS);
+        }
+        IpAddress derived = NodeAddress.container(cluster, ipv4.getFirst());
+        for (IpAddress address : addresses) {
+            if (!address.isV4() && !address.equals(derived)) {
+                throw new CniException(
+                        code,
+                        "%sthe IPv6 address of %s is %s, not %s"
+                                .formatted(place, ipv4.getFirst(), derived, address),
+                        ONE_ADDRESS);
+            }
+        }
+        return ipv4.getFirst();
+    }
+
+    /// @param text an address; a prefix length is ignored
+    private static IpAddress parse(Code code, String place, String text) throws CniException {
+        try {
+            return IpAddress.parse(text.replaceFirst("/[0-9]+$", ""));
+        } catch (IllegalArgumentException _) {
+            throw new CniException(code, place + text + " is not an IP address", ONE_ADDRESS);
+        }
+    }
+}

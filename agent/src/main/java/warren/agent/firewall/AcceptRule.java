@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.NodeNetwork;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Traffic that a host firewall must accept, in the syntax of each firewall.
+///
+/// @param hook `input`, `output` or `forward`
+/// @param firewalld options of `firewall-cmd`; null if zones do not filter this traffic
+record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) {
+    /// @param family `ip`, `ip6`, or `inet` for both
+    /// @param ufw its arguments; null if its command line cannot express the match
+    record Match(String family, String nft, String iptables, @Nullable String ufw) {
+        boolean appliesTo(String other) {
+            return family.equals("inet") || other.equals("inet") || family.equals(other);
+        }
+    }
+
+    static AcceptRule inbound(int port) {
+        var match =
+                new Match(
+                        "inet",
+                        "udp dport " + port,
+                        "-p udp --dport " + port,
+                        "allow " + port + "/udp");
+        return new AcceptRule("input", List.of(match), "--add-port=" + port + "/udp");
+    }
+
+    static AcceptRule outboundFrom(int port) {
+        var match =
+                new Match(
+                        "inet",
+                        "udp sport " + port,
+                        "-p udp --sport " + port,
+                        "allow out proto udp from any port " + port);
+        return new AcceptRule("output", List.of(match), null);
+    }
+
+    static AcceptRule outboundTo(int port) {
+        var match =
+                new Match(
+                        "inet",
+                        "udp dport " + port,
+                        "-p udp --dport " + port,
+                        "allow out " + port + "/udp");
+        return new AcceptRule("output", List.of(match), null);
+    }
+
+    /// Not only gossip: agents also fetch the secret and send probes through the tunnel.
+    static AcceptRule agents(IpPrefix nodes) {
+        var match = new Match("ip6", "ip6 saddr " + nodes, "-s " + nodes, "allow from " + nodes);
+        return new AcceptRule("input", List.of(match), trusted(List.of(nodes)));
+    }
+
+    static AcceptRule forwarding(List<IpPrefix> prefixes) {
+        List<Match> matches = new ArrayList<>();
+        for (IpPrefix prefix : prefixes) {
+            String family = prefix.address().isV4() ? "ip" : "ip6";
+            matches.add(
+                    new Match(
+                            family,
+                            family + " saddr " + prefix,
+                            "-s " + prefix,
+                            "route allow from " + prefix));
+            matches.add(
+                    new Match(
+                            family,
+                            family + " daddr " + prefix,
+                            "-d " + prefix,
+                            "route allow to " + prefix));
+        }
+        return new AcceptRule("forward", matches, trusted(prefixes));
+    }
+
+    static AcceptRule dns(List<IpPrefix> prefixes) {
+        IpAddress resolver = NodeNetwork.GATEWAY_IPV4;
+        List<Match> matches = new ArrayList<>();
+        for (String protocol : List.of("udp", "tcp")) {
+            matches.add(
+                    new Match(
+                            "ip",
+                            "ip daddr %s %s dport 53".formatted(resolver, protocol),
+                            "-d %s -p %s --dport 53".formatted(resolver, protocol),
+                            "allow to %s port 53 proto %s".formatted(resolver, protocol)));
+        }
+        return new AcceptRule("input", matches, trusted(prefixes));
+    }
+
+    static AcceptRule neighbourDiscovery() {
+        String links = NodeNetwork.CONTAINER_LINKS;
+        var match =
+                new Match(
+                        "ip6",
+                        "iifname \"" + links + "*\" meta l4proto 58",
+                        "-i " + links + "+ -p 58",
+                        null);
+        return new AcceptRule("input", List.of(match), "--add-protocol=ipv6-icmp");
+    }
+
+    private static String trusted(List<IpPrefix> prefixes) {
+        return prefixes.stream()
+                .map(prefix -> " --add-source=" + prefix)
+                .collect(Collectors.joining("", "--zone=trusted", ""));
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import warren.cluster.join.JoinResponder;
+import warren.cluster.join.JoinStep;
+import warren.net.IpAddress;
+
+/// Serves the join port: answers newcomers and admits them. Thread-safe.
+public interface JoinHandler {
+    /// Creates the responder for one connection.
+    ///
+    /// @throws UncheckedIOException if this node admits nobody
+    JoinResponder responder();
+
+    /// Admits a newcomer that proved that it holds the secret. Returns when it is a peer of the
+    /// tunnel.
+    ///
+    /// @param source the address from which it connected
+    void install(JoinStep.Install wanted, IpAddress source) throws IOException;
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.kernel;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import warren.linux.route.AssignedAddress;
+import warren.linux.route.Route;
+import warren.linux.sysctl.LinkSetting;
+import warren.net.IpPrefix;
+
+/// How Warren's part of the network stack should be. Immutable.
+///
+/// @param links Warren's links that are there, and how each should be set
+/// @param settings kernel settings of links
+/// @param addresses all that Warren's links should have, link-local ones of the kernel apart
+/// @param routes all of Warren's protocol number
+/// @param peers all of the [VxlanDevice], which goes where it is not among the links
+public record DesiredState(
+        List<DesiredLink> links,
+        List<Setting> settings,
+        List<AssignedAddress> addresses,
+        List<Route> routes,
+        List<VxlanPeer> peers) {
+    public DesiredState {
+        links = List.copyOf(links);
+        settings = List.copyOf(settings);
+        addresses = List.copyOf(addresses);
+        routes = List.copyOf(routes);
+        peers = List.copyOf(peers);
+    }
+
+    /// That nothing of Warren's is left but its links.
+    public static DesiredState nothing() {
+        return new Builder().build();
+    }
+
+    /// One of Warren's links: up, and of this MTU.
+    public record DesiredLink(int link, int mtu) {}
+
+    public record Setting(LinkSetting setting, String link, int value) {}
+
+    /// Collects a wish. Confined to one thread.
+    static final class Builder {
+        final List<DesiredLink> links = new ArrayList<>();
+        final List<Setting> settings = new ArrayList<>();
+        final List<AssignedAddress> addresses = new ArrayList<>();
+        final List<Route> routes = new ArrayList<>();
+        final List<VxlanPeer> peers = new ArrayList<>();
+
+        /// Of two routes with the same destination and metric, keeps the later one. The kernel
+        /// holds only one, so each pass would replace one with the other.
+        DesiredState build() {
+            record Key(IpPrefix destination, int priority) {}
+            Map<Key, Route> unique = new LinkedHashMap<>();
+            routes.forEach(
+                    route -> unique.put(new Key(route.destination(), route.priority()), route));
+            return new DesiredState(
+                    links, settings, addresses, List.copyOf(unique.values()), peers);
+        }
+    }
+}

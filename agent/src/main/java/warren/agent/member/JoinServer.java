@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.host.JoinHandler;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.SavedNode;
+import warren.cluster.join.InvitationIssuer;
+import warren.cluster.join.JoinResponder;
+import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinToken;
+import warren.cluster.join.Redemption;
+import warren.cluster.node.Capability;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Eviction;
+import warren.control.Finding;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.net.IpAddress;
+
+/// This node's answers in join exchanges: who may join, and what newcomers are told. Thread-safe.
+public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Closeable {
+    private static final Logger LOG = System.getLogger(JoinServer.class.getName());
+
+    /// An evicted node that is running calls some member at least every 15 seconds.
+    private static final long EVICTED_RETENTION_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /// A new node would not know which addresses the missing ones own.
+    private static final String MIGRATING = Redemption.Denied.MIGRATING.message();
+
+    private final Host host;
+    private final SavedNode node;
+    private final GossipLoop gossip;
+    private final Supplier<@Nullable String> exclusionReason;
+    private final MemberListener listener;
+    private final InvitationIssuer invitations;
+
+    /// Evicted nodes that proved their identity, and when.
+    private final Map<NodeId, Long> evictedCallers = new ConcurrentHashMap<>();
+
+    /// The port for joins; null while it is not open.
+    private @Nullable Closeable socket;
+
+    /// Why it is not.
+    private volatile @Nullable Finding listenProblem;
+
+    /// @param exclusionReason returns why this node is no longer a member; null while it is one
+    public JoinServer(
+            Host host,
+            SavedNode node,
+            GossipLoop gossip,
+            Supplier<@Nullable String> exclusionReason,
+            MemberListener listener,
+            InvitationIssuer invitations) {
+        this.host = host;
+        this.node = node;
+        this.gossip = gossip;
+        this.exclusionReason = exclusionReason;
+        this.listener = listener;
+        this.invitations = invitations;
+    }
+
+    /// Opens the port for joins, where it is not open yet. A node runs without it: another program
+    /// may have taken it while the agent was away.
+    public synchronized void open(int port) {
+        if (socket != null) {
+            return;
+        }
+        try {
+            socket = host.listen(port, this);
+            listenProblem = null;
+        } catch (IOException e) {
+            listenProblem =
+                    ProblemCode.JOIN_PORT_IN_USE.of(
+                            String.valueOf(e.getMessage()),
+                            "nodes cannot join through this one until the port is free");
+        }
+    }
+
+    /// For good: whoever tries to open it later finds it open.
+    @Override
+    public synchronized void close() throws IOException {
+        Closeable last = socket;
+        socket = () -> {};
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    /// The token with which others join. It lists this node's endpoints first, then those of other
+    /// members, so that it still works if one seed is dead.
+    ///
+    /// @param fallbacks addresses that no record advertises, listed last
+    public JoinToken token(List<HostPort> fallbacks) throws RefusedException {
+        String reason = exclusionReason.get();
+        if (reason != null) {
+            throw new RefusedException(new Problem("no token: " + reason, null));
+        }
+        if (!gossip.pendingPeers().isEmpty()) {
+            throw new RefusedException(
+                    new Problem("no token: " + MIGRATING, "`warren status` lists them"));
+        }
+        Set<HostPort> seeds = new LinkedHashSet<>(Rejoiner.addresses(gossip.view().own()));
+        gossip.view().members().stream()
+                .filter(member -> member.state() == MemberState.ALIVE)
+                .forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
+        seeds.addAll(fallbacks);
+        if (seeds.isEmpty()) {
+            throw new RefusedException(
+                    new Problem(
+                            "this node has no address that others could reach",
+                            "give it one, or run `warren endpoint --set HOST`"));
+        }
+        return new JoinToken(
+                node.cluster().id(),
+                gossip.keyring().newest().secret(),
+                seeds.stream().limit(JoinToken.MAX_SEEDS).toList());
+    }
+
+    /// Refuses if this node is no longer a member: it would admit newcomers into a cluster of its
+    /// own.
+    @Override
+    public JoinResponder responder() {
+        if (exclusionReason.get() != null) {
+            throw new UncheckedIOException(new IOException("this node is no longer a member"));
+        }
+        JoinResponder responder =
+                new JoinResponder(
+                        node.cluster().id(),
+                        gossip.keyring().secrets(),
+                        node.identity(),
+                        this,
+                        host.random());
+        responder.redeemWith(invitations);
+        responder.exchangeEpochsWith(gossip.peerEpochs());
+        return responder;
+    }
+
+    @Override
+    public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
+        NodeRecord record = wanted.joiner().record();
+        // Every node that has been a member has claimed addresses.
+        boolean isNew = record.content().claims().isEmpty() && !gossip.isMember(record.id());
+        if (isNew && !gossip.pendingPeers().isEmpty()) {
+            throw new IOException(MIGRATING);
+        }
+        if (isNew && node.cluster().network().flat() && !record.supports(Capability.NETWORKS)) {
+            throw new IOException(
+                    "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
+        }
+        boolean known = gossip.isMember(record.id());
+        gossip.admit(wanted.joiner(), wanted.tag());
+        listener.installed(wanted.joiner().record().id(), source);
+        LOG.log(
+                known ? Level.DEBUG : Level.INFO,
+                "{0} name={1} id={2} source={3}",
+                known ? "member resynchronized" : "node joined",
+                record.name(),
+                record.id(),
+                source);
+    }
+
+    /// That the port is shut, and one sentence for each evicted node that connected lately.
+    public List<Finding> problems() {
+        long nowNanos = host.nanoTime();
+        evictedCallers.values().removeIf(at -> nowNanos - at > EVICTED_RETENTION_NANOS);
+        List<Finding> problems = new ArrayList<>();
+        Finding closed = listenProblem;
+        if (closed != null) {
+            problems.add(closed);
+        }
+        for (Eviction eviction : gossip.keyring().evictions()) {
+            if (evictedCallers.containsKey(eviction.evicted())) {
+                problems.add(
+                        ProblemCode.EVICTED_NODE_RUNNING.of(
+                                "evicted node "
+                                        + eviction.name()
+                                        + " ("
+                                        + eviction.evicted()
+                                        + ") is still running and contacting this node",
+                                "run `warren leave"
+                                        + " --force` on it. If the eviction was a mistake, it can then join"
+                                        + " again"));
+            }
+        }
+        return problems;
+    }
+
+    @Override
+    public ClusterDescriptor descriptor() {
+        ClusterDescriptor made = node.cluster();
+        int epoch = gossip.keyring().newest().number();
+        return new ClusterDescriptor(made.id(), made.name(), made.network(), epoch);
+    }
+
+    @Override
+    public boolean isEvicted(NodeId id) {
+        boolean out =
+                gossip.keyring().evictions().stream()
+                        .anyMatch(eviction -> eviction.evicted().equals(id));
+        if (out) {
+            evictedCallers.put(id, host.nanoTime());
+        }
+        return out;
+    }
+
+    @Override
+    public boolean isMember(NodeId id) {
+        try {
+            return gossip.isMember(id);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public List<Epoch> epochs() {
+        return gossip.keyring().epochs();
+    }
+
+    @Override
+    public List<Eviction> evictions() {
+        return gossip.keyring().evictions();
+    }
+
+    @Override
+    public List<KnownNode> known() {
+        try {
+            return gossip.known();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.net.SocketException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.config.AgentConfig;
+import warren.agent.container.ContainerRecovery;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.DesiredState;
+import warren.agent.kernel.Forwarding;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.KernelPlan;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.PolicyRules;
+import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateProblems;
+import warren.agent.tunnel.Tunnel;
+import warren.control.Finding;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.linux.route.Link;
+
+/// What a node takes up on its machine: ports, links, rules and files. Sees to it that they
+/// are free before there is a node, and again after it. Stateless.
+final class HostResources {
+    private final Host host;
+    private final AgentConfig config;
+    private final NodeFiles files;
+    private final Tunnel tunnel;
+
+    HostResources(Host host, AgentConfig config, NodeFiles files) {
+        this.host = host;
+        this.config = config;
+        this.files = files;
+        this.tunnel = host.tunnel();
+    }
+
+    /// A description of what is left of a node although its records are missing; null if nothing
+    /// is.
+    @Nullable Finding remains() throws IOException {
+        if (files.hasRemains()) {
+            return StateProblems.recordsMissing(files.directory());
+        }
+        return tunnelRuns()
+                ? ProblemCode.STATE_MISSING.of(
+                        "the tunnel of a node runs, but its state is missing in "
+                                + config.stateDirectory(),
+                        "restore it and the agent resumes automatically; without a backup, remove"
+                                + " what is left with `warren leave --force`")
+                : null;
+    }
+
+    private boolean tunnelRuns() throws IOException {
+        try (Kernel kernel = host.openKernel()) {
+            Link link = kernel.snapshot().link(config.interfaceName());
+            return link != null && Snapshot.isOurs(link);
+        }
+    }
+
+    /// Removes everything that a node leaves on this machine.
+    void clear() throws IOException {
+        files.directory().delete(NodeFiles.PENDING_JOIN);
+        files.forget();
+        tunnel.remove();
+        deleteContainerLinks();
+        clearKernel();
+    }
+
+    /// A node that could not run has not detached its containers.
+    private void deleteContainerLinks() throws IOException {
+        try (Kernel kernel = host.openKernel()) {
+            for (Link link : kernel.snapshot().links()) {
+                if (NodeNetwork.isContainerLink(link)) {
+                    kernel.apply(new Change.DeleteLink(link.index()));
+                }
+            }
+        }
+    }
+
+    /// Removes the routes, the VXLAN device and the firewall rules, and restores the sysctls.
+    void clearKernel() throws IOException {
+        try (Kernel kernel = host.openKernel()) {
+            Snapshot left = kernel.snapshot();
+            for (Change change : KernelPlan.changes(DesiredState.nothing(), left, kernel)) {
+                kernel.apply(change);
+            }
+            for (Change change : PolicyRules.changes(List.of(), kernel.rules())) {
+                kernel.apply(change);
+            }
+            for (Change change : Forwarding.off(left, kernel)) {
+                kernel.apply(change);
+            }
+        }
+        try (PacketFilter filter = host.openFilter(config.runDirectory())) {
+            filter.remove();
+        }
+        ContainerRecovery.deleteBackup(config.runDirectory());
+    }
+
+    /// Makes sure that after a failure this machine is not a node, even when the agent restarts.
+    void undo(IOException failure) {
+        try {
+            files.forget();
+            tunnel.remove();
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /// Refuses what would keep a node from running here, before anything is created.
+    void requireFree(Snapshot snapshot) throws IOException {
+        host.refuseTakenJoinPort(config.joinPort());
+        refuseTakenTunnelPort(snapshot);
+        try (PacketFilter filter = host.openFilter(config.runDirectory())) {
+            filter.checkSupport();
+        }
+    }
+
+    /// A tunnel that already runs holds its own port, so that one is not checked.
+    void refuseTakenTunnelPort(Snapshot snapshot) throws IOException {
+        if (snapshot.link(tunnel.interfaceName()) != null) {
+            return;
+        }
+        try {
+            host.refuseTakenTunnelPort(config.tunnelPort());
+        } catch (SocketException e) {
+            throw new RefusedException(
+                    new Problem(
+                            "cannot use UDP "
+                                    + config.tunnelPort()
+                                    + " for the tunnel: "
+                                    + e.getMessage(),
+                            "choose another port in " + AgentConfig.FILE));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import warren.net.IpPrefix;
+
+class PendingConnectionsTest {
+    private final PendingConnections strangers = new PendingConnections();
+
+    @Test
+    void theOldestConnectionMakesRoom() {
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < PendingConnections.CAPACITY; i++) {
+            sockets.add(new Socket());
+            assertNull(strangers.add(sockets.getLast(), source(i)));
+        }
+        assertEquals(sockets.get(0), strangers.add(new Socket(), source(-1)));
+        assertTrue(strangers.remove(sockets.get(1)));
+        assertFalse(strangers.remove(sockets.get(0)), "it has lost its place");
+    }
+
+    @Test
+    void aFloodFromSomeSourcesRemovesNoOtherConnection() {
+        Socket honest = new Socket();
+        strangers.add(honest, source(-1));
+        for (int i = 0; i < 10 * PendingConnections.CAPACITY; i++) {
+            strangers.add(new Socket(), source(i % 40));
+        }
+        assertTrue(strangers.remove(honest));
+    }
+
+    private static IpPrefix source(int number) {
+        return IpPrefix.parse("10.0." + (number >> 8 & 0xff) + "." + (number & 0xff) + "/32");
+    }
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.firewall.NftFeature;
+import warren.agent.host.MemoryHost;
+import warren.agent.kernel.Conntrack;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.FastCurves;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
+import warren.control.NodeRequest;
+import warren.control.RefusedException;
+import warren.control.Status;
+import warren.control.WhyRequest;
+
+/// Three whole agents in memory that ask each other why one does not reach another.
+@ExtendWith(FastCurves.class)
+class DiagnosticsTest {
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+    private Agents.Agent c;
+
+    @BeforeEach
+    void threeNodesWithAContainerEach() throws IOException {
+        agents = new Agents(directory, 7);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        c = agents.join("c", a);
+        agents.pass(Duration.ofSeconds(5));
+        for (Agents.Agent each : agents.all()) {
+            each.attach();
+        }
+        agents.settle();
+        agents.pass(Duration.ofSeconds(20));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        agents.close();
+    }
+
+    private static Explanation why(Agents.Agent agent, String from, String to) throws IOException {
+        return agent.daemon().node().why(new WhyRequest(from, to));
+    }
+
+    @Test
+    void matrixShowsAFaultBetweenOtherNodes() throws IOException {
+        String idA = a.daemon().status().node().id();
+        String idB = b.daemon().status().node().id();
+        MatrixRequest request = new MatrixRequest(List.of(idA, "unknown"), List.of(idB));
+        List<MatrixRow> rows = c.daemon().node().matrix(request);
+        assertEquals(List.of(idA), rows.stream().map(MatrixRow::id).toList());
+        assertEquals(
+                List.of(idB), rows.getFirst().cells().stream().map(MatrixRow.Cell::id).toList());
+        assertFalse(rows.getFirst().cells().getFirst().down());
+
+        agents.network()
+                .connect((from, to) -> !Set.of(a.host(), b.host()).equals(Set.of(from, to)));
+        agents.pass(Duration.ofSeconds(30));
+        assertTrue(c.daemon().node().matrix(request).getFirst().cells().getFirst().down());
+        assertEquals(List.of(), b.daemon().node().matrix(request));
+
+        MatrixRequest tooLarge = new MatrixRequest(Collections.nCopies(17, idA), List.of());
+        assertThrows(RefusedException.class, () -> c.daemon().node().matrix(tooLarge));
+    }
+
+    @Test
+    void acceptsOtherSpellingsOfNames() throws IOException {
+        for (String name : List.of("B", "b.warren.internal", "“B.Warren.Internal.”")) {
+            String verdict = why(c, "a.", name).verdict();
+            // In another case, the name resolves through DNS to the address of the node.
+            assertTrue(verdict.matches("a reaches ([0-9.]+ on )?b .*"), verdict);
+        }
+        assertTrue(why(a, null, "'" + b.container() + "'").good());
+    }
+
+    @Test
+    void repeatingAnEvictionSparesANodeThatDiffersInCase() throws IOException {
+        agents.join("B", a);
+        agents.pass(Duration.ofSeconds(5));
+        assertEquals("B", a.daemon().node().evict(new NodeRequest("B")).name());
+        agents.pass(Duration.ofSeconds(5));
+        assertThrows(RefusedException.class, () -> a.daemon().node().evict(new NodeRequest("B")));
+    }
+
+    @Test
+    void findsNodesAndContainersFromAnyNode() throws IOException {
+        assertTrue(why(a, null, "b").verdict().startsWith("a reaches b (direct"));
+        Explanation container = why(c, "a", b.container().toString());
+        assertTrue(container.good(), container::toString);
+        assertTrue(container.verdict().startsWith("a reaches " + b.container() + " on b"));
+        assertThrows(RefusedException.class, () -> why(a, null, "nobody"));
+        assertTrue(a.daemon().node().doctor().good(), a.daemon().node().doctor()::toString);
+        assertEquals(5, a.daemon().node().ping(new NodeRequest("b")).hops().getFirst().sent());
+    }
+
+    @Test
+    void asksThroughOthersAboutANodeThatDoesNotAnswer() throws IOException {
+        MemoryHost one = a.host();
+        MemoryHost other = b.host();
+        agents.network().connect((from, to) -> !Set.of(one, other).equals(Set.of(from, to)));
+        agents.pass(Duration.ofSeconds(30));
+        Explanation cut = why(a, null, "b");
+        assertFalse(cut.good());
+        assertTrue(cut.verdict().contains("though others reach it; open UDP 51820"), cut.verdict());
+        assertTrue(
+                cut.steps().stream().anyMatch(step -> step.node().equals("b")),
+                "b was not asked: " + cut);
+    }
+
+    @Test
+    void doctorAndStatusNameMissingKernelFeatures() throws IOException {
+        a.host().filter().lack(NftFeature.NAMED_COUNTERS);
+        Explanation minor = a.daemon().node().doctor();
+        assertTrue(minor.good() && minor.toString().contains("CONFIG_NFT_OBJREF"), minor::toString);
+        a.host().filter().lack(NftFeature.MASQUERADE);
+        assertTrue(a.daemon().node().doctor().verdict().contains("CONFIG_NFT_MASQ"));
+        assertEquals("nat-unavailable", a.daemon().status().findings().getFirst().code());
+    }
+
+    @Test
+    void allThreeCommandsTellAStoppedAgentFromAnUnknownCause() throws IOException {
+        b.kill();
+        assertCode("peer-agent-down", 2);
+        b.host().tunnel().remove();
+        assertCode("peer-agent-down", 1);
+        agents.network().connect((from, to) -> from != b.host() && to != b.host());
+        assertCode("peer-unreachable", 1);
+    }
+
+    private void assertCode(String code, int connected) throws IOException {
+        agents.pass(Duration.ofSeconds(30));
+        Status status = a.daemon().status();
+        assertEquals(connected, status.peers().connected());
+        for (List<Finding> found :
+                List.of(
+                        status.findings(),
+                        a.daemon().doctor().findings(),
+                        why(a, null, "b").findings())) {
+            assertEquals(
+                    List.of(code), found.stream().map(Finding::code).toList(), found::toString);
+        }
+    }
+
+    @Test
+    void allThreeCommandsReportAFullConntrackTable() throws IOException {
+        a.host().setConntrack(new Conntrack(127, 128));
+        assertCode("conntrack-full", 2);
+        assertEquals(
+                "sysctl -w net.netfilter.nf_conntrack_max=256",
+                a.daemon().status().findings().getFirst().command());
+        assertTrue(
+                why(b, null, "a").verdict().contains("on a, this host's conntrack table is full"));
+        for (Conntrack room : List.of(new Conntrack(100, 128), new Conntrack(100, 0))) {
+            a.host().setConntrack(room);
+            assertEquals(List.of(), a.daemon().status().findings());
+        }
+    }
+
+    @Test
+    void aReinstalledMachineIsRecognisedAndItsOldNodeCanBeForgotten() throws IOException {
+        String old = b.daemon().status().node().id();
+        agents.network().connect((from, to) -> from != b.host() && to != b.host());
+        b.daemon().leave(new LeaveRequest(true));
+        agents.unite();
+        b.daemon().join(new JoinRequest(a.daemon().node().token().token(), "b", List.of()));
+        agents.pass(Duration.ofSeconds(40));
+        String handle = old.substring(0, 8);
+        for (Agents.Agent each : agents.all()) {
+            for (List<Finding> found :
+                    List.of(
+                            each.daemon().status().findings(),
+                            each.daemon().doctor().findings(),
+                            why(each, null, old).findings())) {
+                assertEquals(
+                        List.of("peer-replaced"),
+                        found.stream().map(Finding::code).toList(),
+                        found::toString);
+                assertTrue(found.getFirst().remedy().contains("`warren forget " + handle + "`"));
+            }
+        }
+        a.daemon().node().forget(new NodeRequest(handle));
+        agents.pass(Duration.ofSeconds(10));
+        assertEquals(List.of(), c.daemon().status().findings());
+    }
+
+    @Test
+    void doctorWorksWithoutACluster() throws IOException {
+        c.daemon().leave(new LeaveRequest(true));
+        assertFalse(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().findings()));
+        c.host().refuseJoinPortCheck();
+        assertTrue(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().findings()));
+    }
+
+    @Test
+    void remembersEvictedNodes() throws IOException {
+        a.daemon().node().evict(new NodeRequest("b"));
+        agents.pass(Duration.ofSeconds(5));
+        String verdict = why(c, null, "b").verdict();
+        assertTrue(verdict.startsWith("b was evicted from the cluster"), verdict);
+        agents.pass(Duration.ofMinutes(2));
+        String own = why(b, null, "a").verdict();
+        assertTrue(own.contains("this node was evicted"), own);
+    }
+}

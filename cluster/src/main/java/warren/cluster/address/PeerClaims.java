@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.address;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.node.Claim;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.cluster.store.PendingPeer;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// The valid claims of the other nodes. Immutable.
+final class PeerClaims {
+    /// A claim and the node that made it.
+    record PeerClaim(Claim claim, Member member) {
+        Right right() {
+            return Right.of(claim, member.id());
+        }
+    }
+
+    private final Collection<Member> members;
+    private final List<PendingPeer> pending;
+    private final List<PeerClaim> all = new ArrayList<>();
+
+    /// @param members all other nodes
+    PeerClaims(OverlayNetwork network, Collection<Member> members, List<PendingPeer> pending) {
+        this.pending = pending;
+        this.members = members;
+        for (Member member : members) {
+            for (Claim claim : member.record().content().claims()) {
+                if (network.admits(claim)) {
+                    all.add(new PeerClaim(claim, member));
+                }
+            }
+        }
+    }
+
+    Collection<Member> members() {
+        return members;
+    }
+
+    private Member member(NodeId id) {
+        return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
+    }
+
+    boolean isAnybodyPresent() {
+        return members.stream().anyMatch(PeerClaims::isPresent);
+    }
+
+    long highestLamport() {
+        return all.stream().mapToLong(theirs -> theirs.claim.lamport()).max().orElse(0);
+    }
+
+    /// The prefixes in which we may claim no block. Dead nodes count, since they may come back.
+    List<IpPrefix> taken() {
+        Stream<IpPrefix> listed =
+                all.stream()
+                        .filter(theirs -> theirs.member.state().isListed())
+                        .map(theirs -> theirs.claim.prefix());
+        return Stream.concat(listed, pending.stream().flatMap(peer -> peer.claims().stream()))
+                .toList();
+    }
+
+    @Nullable PendingPeer pendingOwner(IpAddress address) {
+        return pending.stream()
+                .filter(peer -> peer.claims().stream().anyMatch(it -> it.contains(address)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The single addresses claimed, which may lie in another node's block.
+    Set<IpAddress> singles() {
+        Set<IpAddress> singles = new HashSet<>();
+        for (IpPrefix prefix : taken()) {
+            if (prefix.isSingle()) {
+                singles.add(prefix.address());
+            }
+        }
+        return singles;
+    }
+
+    /// Whether a node that can still object has a claim that contains all of `prefix`.
+    boolean isOwned(IpPrefix prefix) {
+        return all.stream()
+                .anyMatch(
+                        theirs ->
+                                isPresent(theirs.member) && theirs.claim.prefix().contains(prefix));
+    }
+
+    /// A tentative claim to exactly `prefix` that is better than `right`. A dead node's does not
+    /// count, because nothing is routed by it and that node cannot withdraw it.
+    ///
+    /// @param right null if any claim is better
+    @Nullable PeerClaim betterTentative(IpPrefix prefix, @Nullable Right right) {
+        for (PeerClaim theirs : all) {
+            if (theirs.claim.asked()
+                    && theirs.claim.prefix().equals(prefix)
+                    && isPresent(theirs.member)
+                    && (right == null || theirs.right().beats(right))) {
+                return theirs;
+            }
+        }
+        return null;
+    }
+
+    /// The refusal for an address that another node holds.
+    AddressPlan.Allocation.Refused inUse(IpAddress address, NodeId holder) {
+        Member member = member(holder);
+        String name = member.record().name();
+        if (isPresent(member)) {
+            return new AddressPlan.Allocation.Refused(address + " is in use on node " + name, null);
+        }
+        return new AddressPlan.Allocation.Refused(
+                address + " belongs to node " + name + ", which is dead",
+                "to release that node's addresses, run `warren forget " + holder + "`");
+    }
+
+    private static boolean isPresent(Member member) {
+        return switch (member.state()) {
+            case ALIVE, SUSPECT -> true;
+            case DEAD, LEFT, FORGOTTEN -> false;
+        };
+    }
+}

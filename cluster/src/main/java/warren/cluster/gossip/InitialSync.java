@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Opens the paths to new peers of the ring, and compares records with them. Confined to the gossip
+/// loop.
+///
+/// The node with the smaller id starts: two WireGuard initiations that cross cancel each other, and
+/// are repeated only after five seconds. The other node follows later, in case it had not installed
+/// its peer yet.
+final class InitialSync {
+    private final MemberEntry self;
+    private final Roster roster;
+    private final Timers timers;
+    private final FailureDetector detector;
+    private final AntiEntropy antiEntropy;
+    private boolean scheduled;
+
+    InitialSync(GossipContext context, FailureDetector detector, AntiEntropy antiEntropy) {
+        this.self = context.self();
+        this.roster = context.roster();
+        this.timers = context.timers();
+        this.detector = detector;
+        this.antiEntropy = antiEntropy;
+    }
+
+    /// Greets `entry` soon, together with all nodes met until then.
+    void schedule(MemberEntry entry) {
+        entry.isNew = true;
+        if (!scheduled) {
+            scheduled = true;
+            timers.at(timers.now() + GossipLayout.INITIAL_SYNC_DELAY, (at, _) -> greetNew(at));
+        }
+    }
+
+    private void greetNew(long nowNanos) {
+        scheduled = false;
+        List<MemberEntry> later = new ArrayList<>();
+        for (MemberEntry entry : roster.ring()) {
+            if (entry.isNew && self.id.compareTo(entry.id) < 0) {
+                greet(entry, nowNanos);
+            } else if (entry.isNew) {
+                later.add(entry);
+            }
+        }
+        roster.all().forEach(entry -> entry.isNew = false);
+        if (!later.isEmpty()) {
+            timers.at(
+                    nowNanos + GossipLayout.SECOND_SYNC_DELAY,
+                    (at, _) -> later.forEach(entry -> greet(entry, at)));
+        }
+    }
+
+    private void greet(MemberEntry entry, long nowNanos) {
+        if (entry.isPresent()) {
+            detector.greet(entry);
+            antiEntropy.with(entry, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.List;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.MemberState;
+
+/// Adds nodes that the owner knows from another source than gossip: from its disk, or from a join
+/// exchange, whose other side may see nodes dead that are alive here. Confined to the gossip loop.
+final class MemberImport {
+    private final MemberEntry self;
+    private final Roster roster;
+    private final MemberTable table;
+    private final RollCalls rollCalls;
+
+    MemberImport(GossipContext context, MemberTable table, RollCalls rollCalls) {
+        this.self = context.self();
+        this.roster = context.roster();
+        this.table = table;
+        this.rollCalls = rollCalls;
+    }
+
+    /// Adds the nodes that a holder of our newest secret sent.
+    void learn(List<KnownNode> nodes, long nowNanos) {
+        boolean isNews =
+                nodes.size()
+                        <= GossipLayout.MAX_RUMOURED_NODES; // a longer list is what everyone knows
+        int contradicted = 0;
+        for (KnownNode node : nodes) {
+            boolean doubtful = isSeenOtherwise(node);
+            contradicted += doubtful ? 1 : 0;
+            table.learn(
+                    doubtful && !isNews ? KnownNode.unheard(node.record()) : node,
+                    self.id,
+                    isNews,
+                    nowNanos);
+        }
+        if (!isNews && contradicted >= GossipLayout.ROLL_CALL_AT) {
+            rollCalls.call(nowNanos); // the answer came from the other side of a partition
+        }
+    }
+
+    private boolean isSeenOtherwise(KnownNode node) {
+        MemberEntry known = roster.get(node.record().id());
+        return node.state() == MemberState.DEAD
+                && known != null
+                && known.state == MemberState.ALIVE;
+    }
+
+    /// Adds the nodes from our own disk.
+    void restore(List<KnownNode> nodes, long nowNanos) {
+        for (KnownNode node : nodes) {
+            table.restore(node, nowNanos);
+        }
+    }
+}

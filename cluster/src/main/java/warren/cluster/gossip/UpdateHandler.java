@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.ArrayList;
+import java.util.List;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordJudge;
+
+/// Applies the updates that a member sent, and asks it for records that they mention and that are
+/// unknown here. Verifies a signature only if the record is news, and only within the sender's
+/// budget. Confined to the gossip loop.
+final class UpdateHandler {
+    private final RecordJudge verifier;
+    private final MemberTable table;
+    private final Secrets secrets;
+    private final AntiEntropy antiEntropy;
+    private final RollCalls rollCalls;
+    private final NameExchange names;
+    private final UnreadableLog unreadable;
+
+    UpdateHandler(GossipParts parts, RecordJudge verifier) {
+        this.verifier = verifier;
+        this.table = parts.table;
+        this.secrets = parts.secrets;
+        this.antiEntropy = parts.antiEntropy;
+        this.rollCalls = parts.rollCalls;
+        this.names = parts.names;
+        this.unreadable = parts.unreadable;
+    }
+
+    void apply(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
+        apply(from, updates, false, nowNanos);
+    }
+
+    void applyPushed(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
+        apply(from, updates, true, nowNanos);
+    }
+
+    private void apply(
+            MemberEntry from, List<GossipUpdate> updates, boolean pushed, long nowNanos) {
+        List<NodeId> unknown = new ArrayList<>();
+        for (GossipUpdate update : updates) {
+            switch (update) {
+                case GossipUpdate.Node node -> apply(from, node, nowNanos);
+                case GossipUpdate.State claim -> {
+                    if (table.apply(claim, nowNanos) && !secrets.isEvicted(claim.about())) {
+                        unknown.add(claim.about());
+                    }
+                }
+                case GossipUpdate.RollCall call -> rollCalls.answer(call, nowNanos);
+                case GossipUpdate.Offer offer -> names.onOffer(from, offer, nowNanos);
+                case GossipUpdate.Page(byte[] page) -> names.onPage(from, page, pushed, nowNanos);
+            }
+        }
+        antiEntropy.want(from, unknown, nowNanos);
+    }
+
+    private void apply(MemberEntry from, GossipUpdate.Node node, long nowNanos) {
+        if (!table.isNews(node)) {
+            long sequence = NodeRecord.peekSequence(node.record());
+            table.apply(
+                    new GossipUpdate.State(
+                            node.about(), node.state(), sequence, node.incarnation(), from.id),
+                    nowNanos);
+        } else if (from.link().spendVerification(nowNanos)) {
+            if (!(verifier.parse(node.record()) instanceof NodeRecord record)) {
+                unreadable.add(from.id, Unreadable.Kind.RECORD, node.about(), nowNanos);
+            } else if (record.id().equals(node.about())) {
+                table.learn(
+                        new KnownNode(record, node.state(), node.incarnation()),
+                        from.id,
+                        true,
+                        nowNanos);
+            }
+        }
+    }
+}
