@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.container.Container;
 import warren.agent.host.Host;
-import warren.agent.loop.Loop;
+import warren.agent.host.Loop;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import warren.agent.container.ContainerNames;
-import warren.agent.loop.Loop;
+import warren.agent.host.Loop;
 import warren.agent.reconcile.Attachments;
 
 /// The Docker loop's duty: follows events, publishes container names, and schedules resyncs.

@@ -18,7 +18,6 @@ import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.TcpConnections;
-import warren.agent.loop.Loop;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;

@@ -34,8 +34,6 @@ import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.TcpConnections;
-import warren.agent.loop.Loop;
-import warren.agent.loop.ThreadLoop;
 import warren.agent.process.ProcessStarter;
 import warren.agent.process.RelaySupervisor;
 import warren.agent.tunnel.Launcher;

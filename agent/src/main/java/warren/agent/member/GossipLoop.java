@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.GossipSocket;
 import warren.agent.host.Host;
-import warren.agent.loop.Loop;
+import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;

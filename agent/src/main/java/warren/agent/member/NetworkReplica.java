@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import warren.agent.host.Host;
-import warren.agent.loop.Loop;
+import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.network.NetworkEntry;

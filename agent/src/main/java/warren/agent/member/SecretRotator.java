@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.loop.Loop;
+import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
 import warren.cluster.secret.SecretSchedule;
 import warren.cluster.store.PendingPeer;

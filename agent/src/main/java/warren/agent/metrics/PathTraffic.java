@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import warren.agent.diagnostics.PeerSummary;
 import warren.agent.kernel.ByteCounts;
-import warren.agent.report.PeerSummary;
 
 /// Sums WireGuard traffic by path kind. Each peer's increase since the last update counts for its
 /// current path, so that no total falls when a peer leaves or changes paths. Not thread-safe.

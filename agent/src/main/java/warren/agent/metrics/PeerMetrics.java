@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import warren.agent.report.PeerSummary;
+import warren.agent.diagnostics.PeerSummary;
 
 /// The metrics about other nodes.
 ///

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Attacher;
 import warren.agent.container.Container;
-import warren.agent.health.Assessment;
+import warren.agent.diagnostics.Assessment;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;

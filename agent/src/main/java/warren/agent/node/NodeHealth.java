@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.CheckResult;
+import warren.agent.diagnostics.DuplicateNodes;
+import warren.agent.diagnostics.Steps;
+import warren.agent.diagnostics.TrustMismatches;
 import warren.agent.firewall.NftFeature;
-import warren.agent.health.CheckResult;
-import warren.agent.health.Steps;
 import warren.agent.kernel.Conntrack;
 import warren.agent.problem.ProblemCode;
-import warren.agent.report.DuplicateNodes;
-import warren.agent.report.TrustMismatches;
 import warren.control.Finding;
 
 /// The local health checks: collects the problems of each part of a node. They send nothing and

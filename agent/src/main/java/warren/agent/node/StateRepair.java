@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import warren.agent.host.Host;
-import warren.agent.keys.KeyRotation;
+import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 
 /// Replaces lost state files that a node cannot load without, where that needs no decision by the

@@ -26,7 +26,6 @@ import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.TcpConnections;
-import warren.agent.loop.Loop;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterId;

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import warren.agent.loop.Loop;
 
 /// A loop without a thread. Virtual time runs its tasks, and [#call] runs work at once. A runtime
 /// exception in a task ends the test.

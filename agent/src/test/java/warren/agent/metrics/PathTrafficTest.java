@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import warren.agent.diagnostics.PeerSummary;
 import warren.agent.kernel.ByteCounts;
-import warren.agent.report.PeerSummary;
 
 class PathTrafficTest {
     @Test

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import warren.agent.keys.KeyRotation;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.node.NodeId;

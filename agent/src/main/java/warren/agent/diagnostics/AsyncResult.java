@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+
+/// The result of work on another thread. Not a `Future`: waiting goes by the host's clock, which
+/// may be a simulated one.
+final class AsyncResult<T> {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private volatile @Nullable T value;
+    private volatile boolean done;
+
+    void set(@Nullable T result) {
+        value = result;
+        done = true;
+    }
+
+    private boolean isDone() {
+        return done;
+    }
+
+    /// Null as long as there is no result.
+    @Nullable T value() {
+        return value;
+    }
+
+    /// Waits until all are done, or the time is over.
+    static void await(Host host, List<? extends AsyncResult<?>> all, Duration timeout) {
+        long startNanos = host.nanoTime();
+        try {
+            while (!all.stream().allMatch(AsyncResult::isDone)
+                    && host.nanoTime() - startNanos < timeout.toNanos()) {
+                host.sleep(POLL_NANOS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

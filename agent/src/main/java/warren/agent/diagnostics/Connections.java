@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.control.PeerCount;
+
+/// Which peers this node reaches, judged without sending anything.
+///
+/// @param silent the peers that do not answer, the longest silent first. They count as neither
+/// connected nor idle
+record Connections(PeerCount count, List<SilentPeer> silent) {
+    /// @param unanswered since when peers have not answered gossip pings, on the clock of
+    /// `nowNanos`
+    static Connections of(
+            List<Member> members,
+            Map<NodeId, PeerWatch.Contact> contacts,
+            Map<NodeId, Long> unanswered,
+            Instant now,
+            long nowNanos) {
+        List<SilentPeer> silent = new ArrayList<>();
+        int connected = 0;
+        for (Member member : members) {
+            PeerWatch.Contact contact = contacts.get(member.id());
+            Long pinged = unanswered.get(member.id());
+            Instant since = contact == null ? null : contact.silentSince(now);
+            if (pinged != null) {
+                since = earlier(since, now.minusNanos(nowNanos - pinged));
+            }
+            if (member.state() == MemberState.DEAD) {
+                since = earlier(since, now.minusNanos(nowNanos - member.stateSinceNanos()));
+            }
+            if (since != null) {
+                silent.add(new SilentPeer(member, since));
+            } else if (contact != null && contact.isConnected(now)) {
+                connected++;
+            }
+        }
+        silent.sort(Comparator.comparing(SilentPeer::since));
+        return new Connections(
+                new PeerCount(
+                        members.size(), connected, members.size() - connected - silent.size()),
+                silent);
+    }
+
+    /// Dates no silence from before the peer's last answer.
+    Connections after(Map<NodeId, Instant> answered) {
+        List<SilentPeer> dated = new ArrayList<>();
+        for (SilentPeer each : silent) {
+            Instant last = answered.get(each.member().id());
+            dated.add(
+                    last != null && last.isAfter(each.since())
+                            ? new SilentPeer(each.member(), last)
+                            : each);
+        }
+        dated.sort(Comparator.comparing(SilentPeer::since));
+        return new Connections(count, dated);
+    }
+
+    private static Instant earlier(@Nullable Instant one, Instant other) {
+        return one != null && one.isBefore(other) ? one : other;
+    }
+}

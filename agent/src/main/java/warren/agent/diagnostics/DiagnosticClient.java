@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.control.MemberQuestion;
+
+/// Finds other members, and asks them questions, several at a time. Thread-safe.
+final class DiagnosticClient {
+    private final Host host;
+    private final GossipLoop gossip;
+    private final Reconciler reconciler;
+    private final DiagnosticTransport transport;
+
+    DiagnosticClient(
+            Host host, GossipLoop gossip, Reconciler reconciler, DiagnosticTransport transport) {
+        this.host = host;
+        this.gossip = gossip;
+        this.reconciler = reconciler;
+        this.transport = transport;
+    }
+
+    @Nullable Member find(Predicate<Member> which) {
+        return gossip.view().members().stream().filter(which).findFirst().orElse(null);
+    }
+
+    /// @param id in hex, as questions have it
+    @Nullable Member find(String id) {
+        return find(member -> member.id().toString().equals(id));
+    }
+
+    /// The members with which this node exchanged something lately.
+    List<Member> connected() {
+        Instant now = host.instant();
+        return gossip.view().members().stream().filter(it -> isConnected(it, now)).toList();
+    }
+
+    private boolean isConnected(Member member, Instant now) {
+        PeerWatch.Contact contact = reconciler.contacts().get(member.id());
+        return member.state() == MemberState.ALIVE && contact != null && contact.isConnected(now);
+    }
+
+    /// @return null if no answer came in time
+    byte @Nullable [] request(Member member, MemberQuestion request, Duration timeout) {
+        return transport.request(member.address(), request.json(), timeout);
+    }
+
+    /// An answer, and who gave it.
+    record Response(Member sender, String text) {
+        byte[] json() {
+            return text.getBytes(UTF_8);
+        }
+    }
+
+    /// Asks several members at once. Those that do not answer are missing.
+    List<Response> requestAll(List<Member> members, MemberQuestion request, Duration timeout) {
+        List<AsyncResult<Response>> all = new ArrayList<>();
+        for (Member member : members) {
+            all.add(
+                    async(
+                            () -> {
+                                byte[] json = request(member, request, timeout);
+                                return json == null
+                                        ? null
+                                        : new Response(member, new String(json, UTF_8));
+                            }));
+        }
+        AsyncResult.await(host, all, timeout.plusMillis(100));
+        List<Response> responses = new ArrayList<>();
+        for (AsyncResult<Response> each : all) {
+            Response response = each.value();
+            if (response != null) {
+                responses.add(response);
+            }
+        }
+        return responses;
+    }
+
+    /// Whether a datagram of a certain length gets there, and one as long comes back.
+    ///
+    /// @param length without IP and UDP headers
+    boolean echoes(Member member, int length, Duration timeout) {
+        byte[] json = MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null).json();
+        byte[] request = padded(json, length - DiagnosticTransport.HEADER);
+        return transport.request(member.address(), request, timeout) != null;
+    }
+
+    /// Appends spaces, with which JSON may end. Never shortens.
+    static byte[] padded(byte[] json, int length) {
+        byte[] padded = Arrays.copyOf(json, Math.max(length, json.length));
+        Arrays.fill(padded, json.length, padded.length, (byte) ' ');
+        return padded;
+    }
+
+    /// Starts work on its own thread.
+    <T> AsyncResult<T> async(Supplier<@Nullable T> work) {
+        AsyncResult<T> result = new AsyncResult<>();
+        host.start("why", () -> result.set(work.get()));
+        return result;
+    }
+}

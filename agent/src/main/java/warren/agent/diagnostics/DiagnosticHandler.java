@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.Rejoiner;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.control.ContainerStatus;
+import warren.control.Explanation;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.RefusedException;
+import warren.control.Step;
+import warren.net.IpAddress;
+
+/// Answers the questions of other members about this node's paths. Every answer only tells: nothing
+/// changes by it. Thread-safe.
+final class DiagnosticHandler {
+    /// For a member that this one asks on behalf of another.
+    private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
+
+    /// For a TCP connection.
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(800);
+
+    /// The target of a `CONNECT_TIMEOUT` from a node that knows that it is not behind NAT.
+    static final String NO_NAT = "no-nat";
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private final LocalChecks localChecks;
+    private final DiagnosticClient client;
+    private final PathExplainer explainer;
+    private final PathPing ping;
+    private final PathMatrix matrix;
+
+    DiagnosticHandler(
+            Host host,
+            GossipLoop gossip,
+            LocalChecks localChecks,
+            DiagnosticClient client,
+            PathExplainer explainer,
+            PathPing ping,
+            PathMatrix matrix) {
+        this.host = host;
+        this.gossip = gossip;
+        this.localChecks = localChecks;
+        this.client = client;
+        this.explainer = explainer;
+        this.ping = ping;
+        this.matrix = matrix;
+    }
+
+    /// @param from vouched for by the tunnel
+    /// @return null to say nothing
+    byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
+        MemberQuestion request = Message.read(MemberQuestion.class, json);
+        if (client.find(member -> member.address().equals(from)) == null) {
+            return null;
+        }
+        if (request.by() != null) {
+            Member other = client.find(request.by());
+            boolean allowed = request.ask() == MemberQuestion.Ask.SIDE; // which asks nobody else
+            return other == null || !allowed
+                    ? null
+                    : client.request(other, request.by(null), FORWARD_TIMEOUT);
+        }
+        Member about = client.find(request.node());
+        String target = request.target();
+        return switch (request.ask()) {
+            case ECHO ->
+                    DiagnosticClient.padded(
+                            new ContainerStatus("", localChecks.hostAddress()).json(), json.length);
+            case WHY -> why(request.node(), Objects.requireNonNullElse(target, ""));
+            case SIDE -> about == null ? null : localChecks.check(about, addresses(target)).json();
+            case PING -> about == null ? null : ping.ping(name(), about, null).json();
+            case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
+            case KNOCK -> about == null ? null : testJoinPort(about, NO_NAT.equals(target)).json();
+        };
+    }
+
+    /// At another site the same private address may be this host's own.
+    private boolean isOpen(HostPort at, HostNetwork here) {
+        try {
+            InetAddress to = InetAddress.getByName(at.host());
+            if (HostNetwork.isLocal(to) || here.has(IpAddress.of(to))) {
+                return false;
+            }
+            host.dial(to, at.port()).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private String name() {
+        return gossip.view().own().name();
+    }
+
+    private static List<IpAddress> addresses(@Nullable String target) throws IOException {
+        return target == null ? List.of() : List.of(address(target));
+    }
+
+    private static IpAddress address(String text) throws IOException {
+        try {
+            return IpAddress.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("not an address", e);
+        }
+    }
+
+    private byte[] why(String source, String target) throws IOException {
+        try {
+            return explainer.explain(source.isEmpty() ? null : address(source), target).json();
+        } catch (RefusedException e) {
+            return new Explanation(false, e.problem().line(), List.of()).json();
+        }
+    }
+
+    /// Connects to a node's join port, where its signed record says that it is.
+    private Step testJoinPort(Member node, boolean withoutNat) throws IOException {
+        HostNetwork here;
+        try (Kernel kernel = host.openKernel()) {
+            here = new HostNetwork(kernel.snapshot());
+        }
+        List<HostPort> all =
+                Rejoiner.addresses(node.record()).stream()
+                        .filter(each -> !each.isLiteral() || here.reaches(each.address()))
+                        .toList();
+        String about = "TCP " + node.record().content().joinPort();
+        List<AsyncResult<Boolean>> tried =
+                all.stream().map(each -> client.async(() -> isOpen(each, here))).toList();
+        AsyncResult.await(host, tried, CONNECT_TIMEOUT);
+        for (int i = 0; i < all.size(); i++) {
+            if (Boolean.TRUE.equals(tried.get(i).value())) {
+                return Step.good(name(), about, "this node can connect to " + all.get(i));
+            }
+        }
+        if (all.isEmpty()) {
+            return Step.unknown(name(), about, "this node has no route to any address of that one");
+        }
+        if (!withoutNat && !node.record().content().relays().isEmpty()) {
+            return Step.unknown(
+                    name(),
+                    about,
+                    "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
+                            .formatted(name(), node.record().name()));
+        }
+        return Step.bad(
+                name(),
+                about,
+                ("%s cannot connect to %s at %s; open that port on %2$s, which nodes"
+                                + " need to join and rejoin")
+                        .formatted(name(), node.record().name(), all));
+    }
+}

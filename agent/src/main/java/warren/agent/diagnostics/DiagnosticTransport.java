@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.GossipSocket;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.net.IpAddress;
+
+/// Asks other members' agents, and answers them, by UDP inside the tunnel. Thread-safe.
+///
+/// ```
+/// u8 1 for a question, 2 for its answer | u64 number | JSON
+/// ```
+///
+/// The tunnel vouches for the sender's address, and only an agent has this port: so nobody else can
+/// ask.
+final class DiagnosticTransport implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
+
+    /// The UDP port on each node's address. Only root may use it: see [Gossip#PORT].
+    static final int PORT = 822;
+
+    static final int HEADER = 9;
+
+    private static final byte REQUEST = 1;
+    private static final byte RESPONSE = 2;
+
+    /// How many questions are answered at once. Further ones are dropped, and asked again.
+    private static final int MAX_CONCURRENT = 16;
+
+    /// How many of them one member may ask.
+    private static final int MAX_PER_MEMBER = 4;
+
+    private static final long REBIND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// Answers members. Called on any thread; may block.
+    interface Handler {
+        /// @return null to say nothing
+        byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException;
+    }
+
+    private record RequestId(IpAddress peer, long number) {}
+
+    private final Host host;
+    private final IpAddress own;
+    private final Handler handler;
+    private final Loop loop;
+    private final AtomicLong numbers;
+    private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
+    private final Map<RequestId, Boolean> inProgress = new ConcurrentHashMap<>();
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
+    private volatile @Nullable GossipSocket socket;
+
+    /// @param own this node's address
+    DiagnosticTransport(Host host, IpAddress own, Handler handler) {
+        this.host = host;
+        this.own = own;
+        this.handler = handler;
+        this.loop = host.loop("questions", this::bind);
+        this.numbers = new AtomicLong(host.random().nextLong());
+    }
+
+    void start() {
+        loop.start();
+    }
+
+    /// The node's address may come late, with the tunnel.
+    private long bind(long nowNanos) {
+        GossipSocket open = socket;
+        if (open == null || !open.isOpen()) {
+            try {
+                socket = host.openGossip(own, PORT, this::receive);
+            } catch (IOException e) {
+                LOG.log(Level.DEBUG, "no questions yet reason={0}", e.getMessage());
+                return nowNanos + REBIND_NANOS;
+            }
+        }
+        return nowNanos + TimeUnit.MINUTES.toNanos(1);
+    }
+
+    /// Asks a member, and repeats the question until the answer comes. Blocks the calling thread.
+    ///
+    /// @return null if no answer came in time
+    byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
+        RequestId id = new RequestId(member, numbers.getAndIncrement());
+        byte[] datagram = datagram(REQUEST, id.number, request);
+        long startNanos = host.nanoTime();
+        long nextNanos = startNanos;
+        responses.put(id, new byte[0]);
+        try {
+            while (host.nanoTime() - startNanos < timeout.toNanos()) {
+                GossipSocket open = socket;
+                if (open != null && host.nanoTime() - nextNanos >= 0) {
+                    open.send(member, datagram);
+                    nextNanos += REPEAT_NANOS;
+                }
+                host.sleep(POLL_NANOS);
+                byte[] response = responses.get(id);
+                if (response != null && response.length > 0) {
+                    return response;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            responses.remove(id);
+        }
+        return null;
+    }
+
+    private static byte[] datagram(byte kind, long number, byte[] content) {
+        return ByteBuffer.allocate(HEADER + content.length)
+                .put(kind)
+                .putLong(number)
+                .put(content)
+                .array();
+    }
+
+    private void receive(IpAddress from, byte[] datagram) {
+        if (datagram.length <= HEADER) {
+            return;
+        }
+        ByteBuffer head = ByteBuffer.wrap(datagram);
+        byte kind = head.get();
+        RequestId id = new RequestId(from, head.getLong());
+        byte[] content = Arrays.copyOfRange(datagram, HEADER, datagram.length);
+        if (kind == RESPONSE) {
+            responses.computeIfPresent(id, (_, _) -> content);
+        } else if (kind == REQUEST && inProgress.putIfAbsent(id, true) == null) {
+            boolean fair =
+                    inProgress.keySet().stream().filter(it -> it.peer.equals(from)).count()
+                            <= MAX_PER_MEMBER;
+            if (fair && permits.tryAcquire()) {
+                host.start("question", () -> handle(id, content));
+            } else {
+                inProgress.remove(id);
+            }
+        }
+    }
+
+    private void handle(RequestId id, byte[] request) {
+        try {
+            byte[] response = handler.handle(id.peer, request);
+            GossipSocket open = socket;
+            if (response != null && open != null) {
+                open.send(id.peer, datagram(RESPONSE, id.number, response));
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "no answer to={0} reason={1}", id.peer, e.getMessage());
+        } finally {
+            inProgress.remove(id);
+            permits.release();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            loop.stop(TIMEOUT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        GossipSocket open = socket;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.diagnostics.TargetResolver.Target;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.member.GossipLoop;
+import warren.agent.path.PathSnapshot;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Eviction;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.PathSide;
+import warren.control.PeerStatus;
+import warren.control.RefusedException;
+import warren.control.Step;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// Explains paths that begin on this node: tries them, looks at both sides, and has [Diagnosis]
+/// judge. Thread-safe; blocks for a few seconds.
+final class PathExplainer {
+    /// A handshake and a ping around the world take less.
+    static final Duration PING_TIMEOUT = Duration.ofMillis(800);
+
+    static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
+
+    /// Of IPv6 and UDP.
+    private static final int HEADERS = 48;
+
+    private final Diagnostics.Parts parts;
+    private final GossipLoop gossip;
+    private final LocalChecks localChecks;
+    private final TargetResolver targets;
+    private final DiagnosticClient client;
+    private final PeerTester tester;
+    private final Health health;
+
+    PathExplainer(
+            Diagnostics.Parts parts,
+            LocalChecks localChecks,
+            TargetResolver targets,
+            DiagnosticClient client,
+            PeerTester tester,
+            Health health) {
+        this.tester = tester;
+        this.health = health;
+        this.parts = parts;
+        this.gossip = parts.gossip();
+        this.localChecks = localChecks;
+        this.targets = targets;
+        this.client = client;
+    }
+
+    /// @param source a container of this node; null for the node itself
+    /// @param to a node, a container or an address
+    Explanation explain(@Nullable IpAddress source, String to) throws IOException {
+        Target end;
+        try {
+            end = targets.resolve(to);
+        } catch (RefusedException e) {
+            Eviction eviction = targets.eviction(to);
+            if (eviction == null) {
+                throw e;
+            }
+            return bad(
+                    "member",
+                    ProblemCode.EVICTED.of(
+                            eviction.name() + " was evicted from the cluster",
+                            "to rejoin, run `warren leave --force` and `warren join -` there"));
+        }
+        Finding isolation = isolation(source, end);
+        if (isolation != null) {
+            return bad("network", isolation);
+        }
+        return end.node() == null
+                ? explainLocal(source, end.address())
+                : explainRemote(source, end.node(), end.address());
+    }
+
+    /// Says so where the ends are on networks that do not reach each other; null where they do. A
+    /// node reaches its own containers on any network.
+    private @Nullable Finding isolation(@Nullable IpAddress source, Target end) {
+        IpAddress target = end.address();
+        if (target == null || (source == null && end.node() == null)) {
+            return null;
+        }
+        ContainerNetwork from =
+                source == null ? parts.cluster().network().common() : network(source);
+        ContainerNetwork to = network(target);
+        if (from.equals(to)) {
+            return null;
+        }
+        return source == null
+                ? ProblemCode.NETWORKS_ISOLATED.of(
+                        "only containers on the isolated network " + to + " reach " + target,
+                        "run `warren why CONTAINER " + target + "`")
+                : ProblemCode.NETWORKS_ISOLATED.of(
+                        "%s is on the network %s and %s on %s, which are isolated from each other"
+                                .formatted(source, from, target, to),
+                        "connect one container to both");
+    }
+
+    /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits
+    private ContainerNetwork network(IpAddress container) {
+        return parts.cluster().network().around(IpAddress.v4((int) container.low()));
+    }
+
+    private Explanation bad(String about, Finding finding) {
+        return new Explanation(
+                false,
+                finding.line(),
+                List.of(Steps.of(own().name(), about, finding)),
+                List.of(finding));
+    }
+
+    private NodeRecord own() {
+        return gossip.view().own();
+    }
+
+    /// Explains a path that does not leave this node.
+    private Explanation explainLocal(@Nullable IpAddress source, @Nullable IpAddress target)
+            throws IOException {
+        String here = own().name();
+        if (target != null && localChecks.find(target) == null && !localChecks.isHost(target)) {
+            return bad("container", Diagnosis.missing(here, target.toString()));
+        }
+        Assessment assessment = health.assessWith(null);
+        List<Finding> local = assessment.findings();
+        PathSide side = localChecks.check(null, ends(source, target), local);
+        // Drops at the tunnel's port are not on this path, but they contradict the step.
+        List<Step> steps =
+                side.steps().stream()
+                        .filter(
+                                step ->
+                                        assessment.tolerated().isEmpty()
+                                                || !step.text().equals(Steps.NO_DROPS))
+                        .toList();
+        String fine = (target == null ? here : target + " on " + here) + " answers its own node";
+        boolean good = side.findings().isEmpty();
+        return new Explanation(
+                good,
+                good ? fine : side.findings().getFirst().on(here).line(),
+                steps,
+                Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
+    }
+
+    private static List<IpAddress> ends(@Nullable IpAddress source, @Nullable IpAddress target) {
+        return Stream.of(source, target).flatMap(Stream::ofNullable).toList();
+    }
+
+    private Explanation explainRemote(
+            @Nullable IpAddress source, Member peer, @Nullable IpAddress target)
+            throws IOException {
+        int mtu = parts.reconciler().selectedPaths().mtu(peer.id());
+        // IPv6 has at least 1280 bytes, whatever the path takes.
+        int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
+        AsyncResult<Boolean> large = client.async(() -> client.echoes(peer, size, REQUEST_TIMEOUT));
+        AsyncResult<Boolean> container =
+                client.async(() -> target == null || reaches(source, target));
+        PeerEvidence evidence = tester.test(health.silentPeer(peer), target);
+        AsyncResult.await(parts.host(), List.of(large, container), REQUEST_TIMEOUT);
+        boolean reached = isTrue(container);
+        if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
+            // This node itself cannot reach an isolated network. Otherwise try again: an agent may
+            // have just repaired a firewall, and the peer has now counted any drops.
+            reached = (source == null && !network(target).isCommon()) || reaches(source, target);
+            evidence = tester.test(evidence.silentPeer(), target);
+        }
+        // The first large packet may have been lost by chance, or sent before the handshake.
+        boolean passesLarge =
+                isTrue(large)
+                        || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
+                                && client.echoes(peer, size, REQUEST_TIMEOUT));
+        Assessment assessment = health.assessWith(evidence);
+        PathSide side =
+                localChecks.check(
+                        peer,
+                        ends(source, target),
+                        Stream.concat(
+                                        CheckResult.findingsOf(assessment.local()).stream(),
+                                        assessment.tolerated().stream())
+                                .toList());
+        PeerStatus status = status(peer);
+        Diagnosis.Path path =
+                new Diagnosis.Path(
+                        status == null ? "none" : status.path(),
+                        mtu,
+                        passesLarge,
+                        reached,
+                        details(peer, status));
+        return new Diagnosis(
+                        side, evidence, assessment, target == null ? null : target.toString(), path)
+                .explain();
+    }
+
+    /// Whether the other side has the container, and finds no fault.
+    private static boolean isFound(@Nullable PathSide other) {
+        return other != null
+                && other.steps().stream().noneMatch(Step::isBad)
+                && other.steps().stream().anyMatch(it -> it.about().equals("container"));
+    }
+
+    /// Only packets from the source container itself pass this host's forwarding rules.
+    private boolean reaches(@Nullable IpAddress source, IpAddress target) {
+        Container from = source == null ? null : localChecks.find(source);
+        return from == null
+                ? reaches(target)
+                : parts.host().testInside(from.namespacePath(), () -> reaches(target));
+    }
+
+    private boolean reaches(IpAddress container) {
+        // Connection tracking takes all pings of one agent for one exchange, and so do the counters
+        // of what is forwarded.
+        parts.host().sendNewFlow(container);
+        return parts.host().isAnswering(container, PING_TIMEOUT);
+    }
+
+    private static boolean isTrue(AsyncResult<Boolean> task) {
+        return Boolean.TRUE.equals(task.value());
+    }
+
+    private List<Step> details(Member peer, @Nullable PeerStatus status) {
+        String here = own().name();
+        String there = peer.record().name();
+        Long age = status == null ? null : status.lastHandshakeSeconds();
+        return List.of(
+                new Step(
+                        here,
+                        "member",
+                        peer.state() == MemberState.ALIVE ? Step.State.GOOD : Step.State.UNKNOWN,
+                        "gossip lists "
+                                + there
+                                + " as "
+                                + peer.state().name().toLowerCase(Locale.ROOT)),
+                answering(here, peer),
+                age == null
+                        ? Step.unknown(here, "handshake", "no session with " + there)
+                        : Step.good(
+                                here,
+                                "handshake",
+                                "the last handshake with " + there + " was " + age + " s ago"));
+    }
+
+    /// Where the peer was asked, and what came of it.
+    private Step answering(String here, Member peer) {
+        PathSnapshot.Path path = parts.reconciler().paths().paths().get(peer.id());
+        Set<Endpoint> answering = path == null ? Set.of() : path.answering();
+        return answering.isEmpty()
+                ? Step.unknown(
+                        here, "endpoints", "no reply from " + peer.record().content().endpoints())
+                : Step.good(
+                        here,
+                        "endpoints",
+                        answering.stream()
+                                .map(Endpoint::toString)
+                                .collect(Collectors.joining(", ", "answers came from ", "")));
+    }
+
+    /// The peer as `warren peers` shows it.
+    @Nullable PeerStatus status(Member peer) {
+        String id = peer.id().toString();
+        return parts.peers().get().stream()
+                .filter(it -> it.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.reconcile.Reconciler;
+import warren.cluster.node.Member;
+import warren.control.MemberQuestion;
+import warren.control.MemberQuestion.Ask;
+import warren.control.Message;
+import warren.control.PeerStatus;
+import warren.control.PingReport;
+import warren.net.IpAddress;
+
+/// Measures the delay of the path to a node and, if a member relays, of both its parts.
+/// Thread-safe.
+final class PathPing {
+    private static final int PINGS = 5;
+
+    /// After this many lost ones in all, nothing more is sent.
+    private static final int LOST = 2;
+
+    private static final String RELAYED = "relayed by ";
+
+    private final Host host;
+    private final Reconciler reconciler;
+    private final DiagnosticClient client;
+    private final PathExplainer explainer;
+
+    PathPing(Host host, Reconciler reconciler, DiagnosticClient client, PathExplainer explainer) {
+        this.host = host;
+        this.reconciler = reconciler;
+        this.client = client;
+        this.explainer = explainer;
+    }
+
+    /// @param own this node's name
+    /// @param container an address on the peer; null for the peer itself
+    PingReport ping(String own, Member peer, @Nullable IpAddress container) throws IOException {
+        PeerStatus status = explainer.status(peer);
+        String path = status == null ? "none" : status.path();
+        String name = peer.record().name();
+        List<PingReport.Hop> hops = new ArrayList<>();
+        hops.add(
+                container == null
+                        ? hop(own, name, peer.address())
+                        : hop(own, container.toString(), container));
+        if (path.startsWith(RELAYED)) {
+            String relay = path.substring(RELAYED.length());
+            Member by = client.find(member -> member.record().name().equals(relay));
+            if (by != null) {
+                hops.add(hop(own, relay, by.address()));
+                hops.addAll(behind(by, peer));
+            }
+        }
+        return new PingReport(
+                name,
+                path,
+                status == null ? null : status.endpoint(),
+                reconciler.selectedPaths().mtu(peer.id()),
+                hops);
+    }
+
+    private List<PingReport.Hop> behind(Member relay, Member peer) throws IOException {
+        MemberQuestion request = MemberQuestion.about(Ask.PING, peer.id().toString(), null);
+        byte[] response = client.request(relay, request, PathExplainer.REQUEST_TIMEOUT);
+        return response == null ? List.of() : Message.read(PingReport.class, response).hops();
+    }
+
+    private PingReport.Hop hop(String from, String to, IpAddress address) {
+        List<Long> micros = new ArrayList<>();
+        int sent = 0;
+        while (sent < PINGS && sent - micros.size() < LOST) {
+            long beforeNanos = host.nanoTime();
+            sent++;
+            if (host.isAnswering(address, PathExplainer.PING_TIMEOUT)) {
+                micros.add((host.nanoTime() - beforeNanos) / 1000);
+            }
+        }
+        return new PingReport.Hop(from, to, sent, micros);
+    }
+}

@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.PeerEvidence.Fact;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.member.MembersView;
+import warren.agent.member.Rejoiner;
+import warren.agent.member.SharedAddresses;
+import warren.agent.path.PublicAddresses;
+import warren.agent.problem.ProblemCode;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Epoch;
+import warren.control.Finding;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.PathSide;
+import warren.linux.route.Link;
+import warren.linux.route.Route;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+
+/// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
+final class PeerTester {
+    /// A peer that answers within this time is spared the other tests.
+    private static final Duration QUICK = Duration.ofMillis(200);
+
+    /// How many members are asked to forward a request.
+    private static final int FORWARDERS = 3;
+
+    /// The tunnel's counters are read this late at most.
+    private static final Duration COUNTER_DELAY = Duration.ofSeconds(6);
+
+    /// A running peer sends a gossip ping or a handshake within this time.
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(15);
+
+    private static final int SHORT_ID = 8;
+
+    private final Diagnostics.Parts parts;
+    private final Host host;
+    private final DiagnosticClient client;
+
+    PeerTester(Diagnostics.Parts parts, DiagnosticClient client) {
+        this.parts = parts;
+        this.host = parts.host();
+        this.client = client;
+    }
+
+    List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
+        List<AsyncResult<PeerEvidence>> all =
+                silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
+        AsyncResult.await(host, all, Duration.ofSeconds(12)); // covers two calls to a stalled loop
+        return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
+    }
+
+    /// @param target a container that the peer should check too
+    PeerEvidence test(SilentPeer silentPeer, @Nullable IpAddress target) {
+        Member peer = silentPeer.member();
+        Set<Fact> facts = ConcurrentHashMap.newKeySet();
+        List<AsyncResult<?>> running = new ArrayList<>();
+        running.add(
+                client.async(
+                        () ->
+                                client.echoes(peer, 0, PathExplainer.PING_TIMEOUT)
+                                        && facts.add(Fact.AGENT_REPLY)));
+        AsyncResult.await(host, running, QUICK);
+        AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
+        running.add(direct);
+        AsyncResult<PathSide> forwarded = new AsyncResult<>();
+        SharedAddresses shared = new SharedAddresses(parts.gossip().view(), peer);
+        Set<String> unresolved = new ConcurrentSkipListSet<>();
+        BooleanSupplier probe = null;
+        Finding route = null;
+        Finding detour = null;
+        Finding secrets = null;
+        try (Kernel kernel = host.openKernel()) {
+            addKnownFacts(silentPeer, facts);
+            secrets = parts.rejoiner().explain(peer.id());
+            if (!facts.contains(Fact.AGENT_REPLY)) {
+                running.add(
+                        client.async(
+                                () ->
+                                        host.isAnswering(peer.address(), PathExplainer.PING_TIMEOUT)
+                                                && facts.add(Fact.PING_REPLY)));
+                forwarded = client.async(() -> askThroughOthers(peer));
+                running.add(forwarded);
+                probe = parts.prober().test(peer.id());
+                Snapshot snapshot = kernel.snapshot();
+                route = route(kernel, snapshot, peer);
+                detour = detour(kernel, snapshot, peer);
+                for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
+                    if (!shared.isAnothers(at)) {
+                        running.add(client.async(() -> facts.addAll(connect(at))));
+                    }
+                }
+                for (HostPort at : peer.record().content().endpoints()) {
+                    // A name whose lookup does not finish in time stays in the set.
+                    if (!at.isLiteral() && unresolved.add(at.host())) {
+                        running.add(
+                                client.async(
+                                        () -> resolves(at.host()) && unresolved.remove(at.host())));
+                    }
+                }
+            }
+        } catch (IOException _) {
+            // Fewer facts leave the cause unknown. A local check reports a stalled loop.
+        }
+        AsyncResult.await(host, running, PathExplainer.REQUEST_TIMEOUT.plus(QUICK));
+        if (probe != null) {
+            facts.add(probe.getAsBoolean() ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
+        }
+        if (route == null
+                && forwarded.value() == null
+                && Collections.disjoint(
+                        facts,
+                        Set.of(Fact.PROBE_REPLY, Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED))) {
+            route = detour;
+        }
+        PathSide side = direct.value();
+        if (side != null) {
+            facts.add(Fact.AGENT_REPLY);
+        }
+        int port =
+                peer.record().content().endpoints().stream()
+                        .mapToInt(HostPort::port)
+                        .findFirst()
+                        .orElse(parts.config().tunnelPort());
+        return new PeerEvidence(
+                silentPeer,
+                host.instant(),
+                handle(peer),
+                port,
+                facts,
+                route,
+                secrets,
+                List.copyOf(unresolved),
+                shared.successor(),
+                side == null ? forwarded.value() : side);
+    }
+
+    private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
+        return parse(client.request(peer, sideRequest(target), PathExplainer.REQUEST_TIMEOUT));
+    }
+
+    private @Nullable PathSide askThroughOthers(Member peer) {
+        List<Member> others =
+                client.connected().stream()
+                        .filter(each -> !each.id().equals(peer.id()))
+                        .limit(FORWARDERS)
+                        .toList();
+        List<DiagnosticClient.Response> answers =
+                client.requestAll(
+                        others,
+                        sideRequest(null).by(peer.id().toString()),
+                        PathExplainer.REQUEST_TIMEOUT);
+        return answers.isEmpty() ? null : parse(answers.getFirst().json());
+    }
+
+    private MemberQuestion sideRequest(@Nullable IpAddress target) {
+        return MemberQuestion.about(
+                MemberQuestion.Ask.SIDE,
+                parts.gossip().view().own().id().toString(),
+                target == null ? null : target.toString());
+    }
+
+    private static @Nullable PathSide parse(byte @Nullable [] response) {
+        try {
+            return response == null ? null : Message.read(PathSide.class, response);
+        } catch (MalformedJsonException _) {
+            return null;
+        }
+    }
+
+    private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {
+        NodeRecord peer = silentPeer.member().record();
+        PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
+        if (contact != null
+                && contact.rxBytes() > 0
+                && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))
+                && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL))) {
+            facts.add(Fact.STILL_SENDING);
+        }
+        if (contact != null && PeerState.isFresh(contact.lastHandshake(), host.instant())) {
+            facts.add(Fact.SESSION);
+        }
+        // A node behind NAT advertises a private address first, and then the NAT's.
+        if (parts.reconciler().paths().nat() != null
+                && peer.content().endpoints().stream()
+                        .limit(1)
+                        .noneMatch(PublicAddresses::isPublic)) {
+            facts.add(Fact.BOTH_BEHIND_NAT);
+        }
+        if (Collections.disjoint(
+                parts.gossip().keyring().epochs().stream().map(Epoch::tag).toList(),
+                peer.content().epochs())) {
+            facts.add(Fact.NO_COMMON_SECRET);
+        }
+    }
+
+    private @Nullable Finding route(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
+        Finding underlay =
+                UnderlayRoutes.problem(
+                        kernel,
+                        peer.record().name(),
+                        peer.record().content().endpoints(),
+                        parts.reconciler().selectedPaths().all().get(peer.id()));
+        return underlay != null
+                ? underlay
+                : LocalChecks.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
+                        .finding();
+    }
+
+    /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
+    private static @Nullable Finding detour(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
+        for (HostPort each : peer.record().content().endpoints()) {
+            Route route = each.isLiteral() ? kernel.routeTo(each.address()) : null;
+            Link link = route == null ? null : snapshot.link(route.link());
+            if (link != null
+                    && !Snapshot.isOurs(link)
+                    && Set.of("tun", "wireguard").contains(String.valueOf(link.kind()))) {
+                return ProblemCode.PEER_UNREACHABLE.of(
+                        "%s has not answered, and the cause is unknown: this host sends to %s through the VPN interface %s"
+                                .formatted(peer.record().name(), each.host(), link.name()),
+                        "check that VPN with `ping "
+                                + each.host()
+                                + "`, and that the peer's host is running");
+            }
+        }
+        return null;
+    }
+
+    /// Behind NAT, the peer's addresses may belong to a router or to another host here, whose reply
+    /// would prove nothing.
+    private static List<HostPort> joinAddresses(Member peer, HostNetwork here) {
+        NodeContent content = peer.record().content();
+        return Stream.concat(
+                        Stream.of(HostPort.of(peer.address(), content.joinPort())),
+                        Rejoiner.addresses(peer.record()).stream()
+                                .filter(
+                                        each ->
+                                                each.isLiteral()
+                                                        && !here.has(each.address())
+                                                        && !HostNetwork.isLocal(
+                                                                each.address().toInetAddress()))
+                                .filter(
+                                        each ->
+                                                content.relays().isEmpty()
+                                                        || here.isNear(each.address())))
+                .toList();
+    }
+
+    private static boolean resolves(String name) {
+        try {
+            return InetAddress.getAllByName(name).length > 0;
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+
+    private Set<Fact> connect(HostPort at) {
+        try {
+            host.dial(at.address().toInetAddress(), at.port()).close();
+            return Set.of(Fact.JOIN_PORT_OPEN);
+        } catch (ConnectException _) {
+            return Set.of(Fact.JOIN_PORT_REFUSED);
+        } catch (IOException _) {
+            return Set.of();
+        }
+    }
+
+    private String handle(Member peer) {
+        MembersView view = parts.gossip().view();
+        String name = peer.record().name();
+        boolean shared =
+                view.own().name().equals(name)
+                        || view.members().stream()
+                                .anyMatch(
+                                        each ->
+                                                each.state().isListed()
+                                                        && each.record().name().equals(name)
+                                                        && !each.id().equals(peer.id()));
+        return shared ? peer.id().toString().substring(0, SHORT_ID) : name;
+    }
+}

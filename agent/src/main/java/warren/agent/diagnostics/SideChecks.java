@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.control.Step;
+
+/// What one node finds at its own end of a path. Pure.
+///
+/// @param local the findings of the node's local checks
+/// @param nat describes the NAT between the node and others; null if there is none
+record SideChecks(
+        String node,
+        List<Finding> local,
+        @Nullable String nat,
+        List<RouteLookup> routes,
+        List<ContainerState> containers) {
+    /// The result travels in one datagram.
+    private static final int MAX_FINDINGS = 4;
+
+    /// Where the host sends packets for an address.
+    ///
+    /// @param link null if there is no route
+    record RouteLookup(String address, @Nullable String link, String expected) {
+        @Nullable Finding finding() {
+            if (expected.equals(link)) {
+                return null;
+            }
+            return ProblemCode.ROUTE_CONFLICT.of(
+                    link == null
+                            ? "this host has no route to " + address
+                            : "this host sends packets for %s to %s and not to %s because of another program's route or rule"
+                                    .formatted(address, link, expected),
+                    "find the conflicting rule or route with `ip rule` and `ip route get "
+                            + address
+                            + "`, and remove it");
+        }
+    }
+
+    /// A container as its own node sees it.
+    ///
+    /// @param up whether its interface exists and is up
+    /// @param answers whether it answers a ping from its own node
+    record ContainerState(String name, String address, String netns, boolean up, boolean answers) {
+        String title() {
+            return "container " + name + " (" + address + ")";
+        }
+
+        @Nullable Finding finding() {
+            if (!up) {
+                return ProblemCode.CONTAINER_DOWN.of(
+                        title() + " has no working interface",
+                        "look at `ip link` in it, or detach it and attach it again");
+            }
+            return answers
+                    ? null
+                    : ProblemCode.CONTAINER_FIREWALL.of(
+                            title()
+                                    + " is attached, but does not answer its own node: the container's firewall drops packets, or its routes are wrong",
+                            "check `nsenter --net="
+                                    + netns
+                                    + " nft list ruleset`, and `ip route` there");
+        }
+    }
+
+    /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
+    /// and wrong routes silence containers, so only the first of these is reported.
+    List<Finding> findings() {
+        List<Finding> found =
+                new ArrayList<>(
+                        local.stream()
+                                .filter(
+                                        each ->
+                                                Set.of(
+                                                                ProblemCode.Impact.TUNNEL,
+                                                                ProblemCode.Impact.CONTAINERS)
+                                                        .contains(ProblemCode.impact(each)))
+                                .limit(MAX_FINDINGS)
+                                .toList());
+        if (found.stream().allMatch(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)) {
+            Stream.of(
+                            containers.stream()
+                                    .filter(each -> !each.up)
+                                    .map(ContainerState::finding),
+                            routes.stream().map(RouteLookup::finding),
+                            containers.stream().map(ContainerState::finding))
+                    .flatMap(each -> each)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .ifPresent(found::add);
+        }
+        return found;
+    }
+
+    /// Drops that are not on the path, such as those of DNS queries.
+    private static boolean isDrop(Finding finding) {
+        return ProblemCode.FIREWALL_DROPS_DNS.matches(finding)
+                || ProblemCode.VXLAN_BLOCKED.matches(finding);
+    }
+
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        findings().forEach(each -> steps.add(Steps.of(node, each)));
+        if (steps.isEmpty() && local.stream().noneMatch(SideChecks::isDrop)) {
+            steps.add(Step.good(node, "firewall", Steps.NO_DROPS));
+        }
+        routes.stream()
+                .filter(each -> each.finding() == null)
+                .forEach(
+                        each ->
+                                steps.add(
+                                        Step.good(
+                                                node,
+                                                "route",
+                                                each.address + " is reached by " + each.expected)));
+        if (nat != null) {
+            steps.add(Step.good(node, "NAT", nat));
+        }
+        containers.stream()
+                .filter(ContainerState::answers)
+                .forEach(
+                        each ->
+                                steps.add(
+                                        Step.good(
+                                                node,
+                                                "container",
+                                                each.title() + " answers its own node")));
+        return steps;
+    }
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.MembersView;
+import warren.agent.member.Ownership;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Eviction;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.control.text.NameText;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Finds what a user means by the name of a node or a container, or by an address. Thread-safe.
+final class TargetResolver {
+    /// IPv6 with an IPv4 address at its end. Members may ask for texts of any length.
+    private static final int LONGEST_ADDRESS = 45;
+
+    /// One end of a path.
+    ///
+    /// @param node null for this node
+    /// @param address of a container there; null for the node itself
+    record Target(@Nullable Member node, @Nullable IpAddress address) {
+        static final Target LOCAL_NODE = new Target(null, null);
+    }
+
+    private final ClusterDescriptor cluster;
+    private final GossipLoop gossip;
+    private final Function<String, List<IpAddress>> containers;
+
+    /// @param containers returns the addresses of the containers with a name, on any node
+    TargetResolver(
+            ClusterDescriptor cluster,
+            GossipLoop gossip,
+            Function<String, List<IpAddress>> containers) {
+        this.cluster = cluster;
+        this.gossip = gossip;
+        this.containers = containers;
+    }
+
+    /// @throws RefusedException saying what is wrong with the name or the address
+    Target resolve(String wanted) throws RefusedException {
+        for (String spelling : NameText.spellings(wanted)) {
+            Target target = lookUp(spelling);
+            if (target != null) {
+                return target;
+            }
+        }
+        throw notFound(wanted);
+    }
+
+    private @Nullable Target lookUp(String wanted) throws RefusedException {
+        IpAddress address = parse(wanted);
+        if (address != null) {
+            return at(address);
+        }
+        Target target = node(wanted, String::equals);
+        if (target == null) {
+            target = container(wanted);
+        }
+        return target == null ? node(wanted, String::equalsIgnoreCase) : target;
+    }
+
+    private @Nullable Target node(String wanted, BiPredicate<String, String> same)
+            throws RefusedException {
+        MembersView view = gossip.view();
+        if (NodeLookup.isLocal(wanted, view, same)) {
+            return Target.LOCAL_NODE;
+        }
+        Member member = NodeLookup.match(wanted, view, same);
+        return member == null ? null : new Target(member, null);
+    }
+
+    private @Nullable Target container(String wanted) throws RefusedException {
+        List<IpAddress> found = containers.apply(wanted);
+        if (found.isEmpty()) {
+            return null;
+        }
+        if (found.size() > 1) {
+            String addresses = String.join(", ", found.stream().map(IpAddress::toString).toList());
+            throw new RefusedException(
+                    new Problem(
+                            found.size() + " containers are called " + wanted + ": " + addresses,
+                            "specify one by its address"));
+        }
+        return at(found.getFirst());
+    }
+
+    /// The same place in words that mean it on every node.
+    String portable(String wanted) {
+        try {
+            IpAddress address = resolve(wanted).address();
+            return address == null ? wanted : address.toString();
+        } catch (RefusedException _) {
+            return wanted; // the other node may know it
+        }
+    }
+
+    private static @Nullable IpAddress parse(String text) {
+        try {
+            return text.length() <= LONGEST_ADDRESS
+                            && text.matches("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*")
+                    ? IpAddress.parse(text)
+                    : null;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    /// The eviction of the node that once had a name or id; null if there was none.
+    @Nullable Eviction eviction(String wanted) {
+        return NameText.spellings(wanted).stream()
+                .flatMap(
+                        name ->
+                                gossip.keyring().evictions().stream()
+                                        .filter(
+                                                each ->
+                                                        name.equalsIgnoreCase(each.name())
+                                                                || name.equalsIgnoreCase(
+                                                                        each.evicted().toString())))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static RefusedException notFound(String wanted) {
+        return new RefusedException(
+                new Problem(
+                        "no node and no container is called " + wanted,
+                        "run `warren peers` to list nodes, or specify a container by its"
+                                + " address"));
+    }
+
+    private Target at(IpAddress address) throws RefusedException {
+        MembersView view = gossip.view();
+        if (isNode(view.own(), address)) {
+            return Target.LOCAL_NODE;
+        }
+        for (Member member : view.members()) {
+            if (member.state().isListed() && isNode(member.record(), address)) {
+                return new Target(member, null);
+            }
+        }
+        return new Target(owner(address, view), address);
+    }
+
+    /// Whether an address is the node's inside the tunnel, or one where it is reached outside.
+    private boolean isNode(NodeRecord record, IpAddress address) {
+        return NodeAddress.of(cluster.id(), record.id()).equals(address)
+                || record.content().endpoints().stream()
+                        .filter(HostPort::isLiteral)
+                        .anyMatch(each -> each.address().equals(address));
+    }
+
+    /// The node that owns a container's address; null if it is this one.
+    private @Nullable Member owner(IpAddress address, MembersView view) throws RefusedException {
+        Ownership ownership = Ownership.of(cluster, view);
+        int longest = longest(ownership.overlayPrefixes(view.own()), address);
+        Member owner = null;
+        for (Member member : ownership.peers()) {
+            int length = longest(ownership.overlayPrefixes(member.record()), address);
+            if (length > longest) {
+                longest = length;
+                owner = member;
+            }
+        }
+        if (longest < 0) {
+            boolean inside =
+                    NodeAddress.inside(cluster).stream().anyMatch(it -> it.contains(address));
+            throw new RefusedException(
+                    new Problem(
+                            inside
+                                    ? "no node owns " + address + ", so no container has it"
+                                    : address + " is neither an overlay address nor a node address",
+                            "run `warren addresses` to list address owners"));
+        }
+        return owner;
+    }
+
+    private static int longest(List<IpPrefix> prefixes, IpAddress address) {
+        return prefixes.stream()
+                .filter(prefix -> prefix.contains(address))
+                .mapToInt(IpPrefix::length)
+                .max()
+                .orElse(-1);
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/// A thread that owns state. It runs the work sent to it, in order, and its duty at the times that
+/// the duty asks for. Everything here except [#dueBy] and the duty is thread-safe.
+///
+/// If a piece of work fails, the loop logs it and goes on. The next duty rebuilds the state from
+/// what it finds.
+public interface Loop {
+    /// The loop's periodic work.
+    interface TimerHandler {
+        /// Runs the periodic work that is due.
+        ///
+        /// @return when to call again, on the clock of `nowNanos`
+        long run(long nowNanos) throws IOException;
+    }
+
+    /// Work whose result the caller waits for.
+    interface Work<T> {
+        T run() throws IOException;
+    }
+
+    /// Work that nobody waits for.
+    interface Task {
+        void run() throws IOException;
+    }
+
+    void start();
+
+    /// Ends the loop after the current piece of work, and waits for that.
+    void stop(Duration timeout) throws InterruptedException;
+
+    /// Whether the loop was started and has not ended.
+    boolean isRunning();
+
+    /// Runs the duty at `atNanos`, unless it is due earlier anyway. Called on the loop.
+    void dueBy(long atNanos);
+
+    /// Sends work that may be dropped if the loop is far behind.
+    ///
+    /// @return whether the work was accepted
+    boolean offer(Task task);
+
+    /// Runs `work` on the loop and waits for its result. If called on the loop itself, runs it
+    /// directly.
+    <T> T call(Work<T> work, Duration timeout) throws IOException;
+
+    /// The same for work without a result.
+    default void run(Task task, Duration timeout) throws IOException {
+        boolean _ =
+                call(
+                        () -> {
+                            task.run();
+                            return true;
+                        },
+                        timeout);
+    }
+}

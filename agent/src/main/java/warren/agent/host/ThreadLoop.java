@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// A loop on a thread of its own.
+public final class ThreadLoop implements Loop {
+    private static final Logger LOG = System.getLogger(ThreadLoop.class.getName());
+
+    /// How many tasks may wait. At the limit [#offer] drops its task, while [#call] waits for room.
+    private static final int QUEUE_LIMIT = 4096;
+
+    private final BlockingQueue<Task> queue = new LinkedBlockingQueue<>(QUEUE_LIMIT);
+    private final Thread thread;
+    private final TimerHandler timerHandler;
+    private volatile boolean stopping;
+
+    // Owned by the loop.
+    private long dueNanos;
+    private String lastFailure = "";
+
+    public ThreadLoop(String name, TimerHandler timerHandler) {
+        this.timerHandler = timerHandler;
+        this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::turn);
+    }
+
+    @Override
+    public void start() {
+        dueNanos = System.nanoTime();
+        thread.start();
+    }
+
+    @Override
+    public void stop(Duration timeout) throws InterruptedException {
+        stopping = true;
+        if (!queue.offer(() -> {})) {
+            thread.interrupt();
+        }
+        if (thread.isAlive() && !thread.join(timeout)) {
+            LOG.log(Level.WARNING, "loop did not stop in time loop={0}", thread.getName());
+            thread.interrupt();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return thread.isAlive();
+    }
+
+    private boolean isCurrent() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    @Override
+    public void dueBy(long atNanos) {
+        if (atNanos - dueNanos < 0) {
+            dueNanos = atNanos;
+        }
+    }
+
+    @Override
+    public boolean offer(Task task) {
+        return !stopping && queue.offer(task);
+    }
+
+    @Override
+    public <T> T call(Work<T> work, Duration timeout) throws IOException {
+        if (isCurrent()) {
+            return work.run();
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            if (stopping || !queue.offer(completing(work, result), 1, TimeUnit.SECONDS)) {
+                throw new IOException("the agent is stopping or overloaded");
+            }
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw interrupted(e);
+        } catch (TimeoutException e) {
+            throw new IOException(thread.getName() + " is busy for too long", e);
+        } catch (ExecutionException e) {
+            throw cause(e);
+        }
+    }
+
+    private static InterruptedIOException interrupted(InterruptedException e) {
+        InterruptedIOException interrupted = new InterruptedIOException("interrupted");
+        interrupted.initCause(e);
+        return interrupted;
+    }
+
+    private static <T> Task completing(Work<T> work, CompletableFuture<T> result) {
+        return () -> {
+            try {
+                result.complete(work.run());
+            } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        };
+    }
+
+    private static IOException cause(ExecutionException e) {
+        return switch (e.getCause()) {
+            case IOException io -> io;
+            case RuntimeException bug -> throw bug;
+            case null -> new IOException(e);
+            default -> new IOException(e.getCause());
+        };
+    }
+
+    private void turn() {
+        while (!stopping) {
+            try {
+                Task task = next();
+                if (task != null) {
+                    task.run();
+                }
+                if (dueNanos - System.nanoTime() <= 0) {
+                    runTimer();
+                }
+            } catch (InterruptedException _) {
+                // Only stop() interrupts; the loop's condition ends it.
+            } catch (IOException | RuntimeException e) {
+                report(e);
+            }
+        }
+    }
+
+    /// Logs a failure once, not each time that it repeats.
+    private void report(Exception e) {
+        String failure = e.toString();
+        if (failure.equals(lastFailure)) {
+            return;
+        }
+        lastFailure = failure;
+        if (e instanceof IOException) {
+            LOG.log(
+                    Level.WARNING,
+                    "work failed loop={0} reason={1}",
+                    thread.getName(),
+                    e.getMessage());
+        } else {
+            LOG.log(Level.ERROR, "work failed loop=" + thread.getName(), e);
+        }
+    }
+
+    private @Nullable Task next() throws InterruptedException {
+        long waitNanos = dueNanos - System.nanoTime();
+        return waitNanos <= 0 ? queue.poll() : queue.poll(waitNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void runTimer() throws IOException {
+        // If the duty fails, it runs again after a pause, not at once.
+        dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        dueNanos = timerHandler.run(System.nanoTime());
+        lastFailure = "";
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.member.MembersView;
+import warren.agent.problem.NameList;
+import warren.agent.tunnel.PeerWatch;
+import warren.cluster.node.Capability;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.RecordBudget;
+import warren.cluster.store.PendingPeer;
+
+/// The reasons for which a key rotation waits, as messages.
+final class RotationBlockers {
+    /// NAT keepalives are 25 seconds apart, and counters are read every five.
+    private static final Duration ACTIVE = Duration.ofSeconds(35);
+
+    private static final int NAMED = 4;
+
+    private RotationBlockers() {}
+
+    /// Why the next key cannot be announced; null if it can.
+    static @Nullable String beforeAnnouncing(MembersView view, List<PendingPeer> pending) {
+        List<String> older =
+                Stream.concat(
+                                view.members().stream()
+                                        .filter(
+                                                each ->
+                                                        each.state().isListed()
+                                                                && !each.record()
+                                                                        .supports(
+                                                                                Capability
+                                                                                        .KEY_ROTATION))
+                                        .map(each -> each.record().name()),
+                                pending.stream().map(PendingPeer::name))
+                        .toList();
+        if (!older.isEmpty()) {
+            return "the key-rotation capability is missing on "
+                    + NameList.of(older, NAMED)
+                    + "; upgrade Warren or make room in a full node record there, or run `warren forget NODE` for a node that is gone";
+        }
+        return RecordBudget.fitsNextKey(view.own().content())
+                ? null
+                : "this node's record has no room for the next key; " + RecordBudget.REMEDY;
+    }
+
+    /// Why switching now would interrupt traffic; null if it would not. Offline peers do not count:
+    /// they catch up later.
+    static @Nullable String beforeSwitching(
+            MembersView view,
+            Map<NodeId, PeerWatch.Contact> contacts,
+            Predicate<NodeId> confirmed,
+            Instant now) {
+        List<String> unconfirmed =
+                view.members().stream()
+                        .filter(
+                                each ->
+                                        isActive(contacts.get(each.id()), now)
+                                                && !confirmed.test(each.id()))
+                        .map(each -> each.record().name())
+                        .toList();
+        return unconfirmed.isEmpty()
+                ? null
+                : "no confirmation of the next key from "
+                        + NameList.of(unconfirmed, NAMED)
+                        + "; check that the agent runs there, and on any relay in between";
+    }
+
+    private static boolean isActive(PeerWatch.@Nullable Contact contact, Instant now) {
+        return contact != null
+                && contact.rxBytes() > 0
+                && Duration.between(contact.lastReceived(), now).abs().compareTo(ACTIVE) < 0;
+    }
+}
