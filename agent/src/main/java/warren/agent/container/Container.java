@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.container;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.linux.namespace.NamespaceId;
@@ -71,7 +67,12 @@ public record Container(
     /// One whose interface waits on the host for its engine.
     static Container waiting(String name, Path netns, IpAddress address) {
         return new Container(
-                name, ContainerNames.of(name), netns, null, address, WAITING_PREFIX + hash(name));
+                name,
+                ContainerNames.of(name),
+                netns,
+                null,
+                address,
+                WAITING_PREFIX + NameHash.of(name, HASH_BYTES));
     }
 
     Container withNames(ContainerNames next) {
@@ -80,17 +81,6 @@ public record Container(
 
     /// The host's end of the pair: made of the name's hash, because the kernel allows 15 bytes.
     public String hostInterface() {
-        return NodeNetwork.CONTAINER_LINKS + hash(name);
-    }
-
-    private static String hash(String name) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(name.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return NodeNetwork.CONTAINER_LINKS + NameHash.of(name, HASH_BYTES);
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.NftChain;
 import warren.linux.netfilter.Nftables;

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.process.Tool;
 import warren.linux.netfilter.NftChain;
 import warren.linux.netfilter.Nftables;
 

@@ -3,6 +3,7 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 
 /// The program `nft`, run in the calling thread's network namespace.

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.process.Tool;
 
 /// An optional part of the kernel's nftables. The ruleset works without each of them.
 public enum NftFeature {

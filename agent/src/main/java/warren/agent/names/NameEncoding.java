@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.names;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.container.NameHash;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
 
@@ -72,20 +68,11 @@ final class NameEncoding {
     static String key(String name) {
         return NamedAddress.isName(name) && !name.endsWith(RESERVED)
                 ? name
-                : hash(name, 16) + RESERVED;
+                : NameHash.of(name, 16) + RESERVED;
     }
 
     private static String titleMarker(String title) {
-        return hash(title, 3) + RESERVED;
-    }
-
-    private static String hash(String name, int bytes) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
-            return HexFormat.of().formatHex(digest, 0, bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return NameHash.of(title, 3) + RESERVED;
     }
 
     /// The container's own name among all that one address has.

@@ -52,6 +52,14 @@ public final class BuildStamp {
         this.current = starter.build().isEmpty();
     }
 
+    String role() {
+        return role;
+    }
+
+    String build() {
+        return starter.build();
+    }
+
     /// Whether the running process is outdated and no attempt to replace it has failed recently.
     public boolean isReplacementDue() throws IOException {
         if (current || (problem != null && nanoTime.getAsLong() - failedNanos < RETRY.toNanos())) {

@@ -10,15 +10,19 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.Kernel;
 import warren.agent.process.BuildStamp;
 import warren.agent.process.ProcessStarter;
+import warren.agent.process.ProcessSupervisor;
 import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
-import warren.tunnel.Standby;
+import warren.tunnel.DetachedProcess;
 import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
 
@@ -32,7 +36,8 @@ public final class UserspaceTunnel implements Tunnel {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path socketDirectory;
-    private final TunnelSupervisor supervisor;
+    private final Duration timeout;
+    private final ProcessSupervisor supervisor;
     private volatile String interfaceName;
 
     /// @param launcher the command that, given a command's words, runs Warren
@@ -63,9 +68,17 @@ public final class UserspaceTunnel implements Tunnel {
                         errors.resolveSibling("tunnel.build"),
                         processes,
                         this::socketIdentity);
+        this.timeout = timeout;
         this.supervisor =
-                new TunnelSupervisor(
-                        processes, stamp, this::interfaceName, socketDirectory, errors, timeout);
+                new ProcessSupervisor(
+                        stamp,
+                        socketDirectory,
+                        variables -> {
+                            Map<String, String> all = new HashMap<>(variables);
+                            all.put(DetachedProcess.ALIAS_VARIABLE, Kernel.ALIAS);
+                            return processes.startTunnel(interfaceName(), all, errors);
+                        },
+                        warning -> LOG.log(Level.WARNING, "{0}", warning));
     }
 
     @Override
@@ -105,25 +118,30 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public Found ensure() throws IOException {
-        if (!isStarting() && answers()) {
-            Standby ready = supervisor.prepareReplacement();
-            if (ready == null) {
-                return Found.RUNNING;
-            }
-            handOver(ready);
+        if (isStarting() || !answers()) {
+            start();
+        } else if (supervisor.prepareReplacement()) {
+            handOver();
         } else {
-            supervisor.cancelReplacement();
-            supervisor.awaitStart();
+            return Found.RUNNING;
         }
         return Found.STARTED;
     }
 
-    private void handOver(Standby next) throws IOException {
+    private void start() throws IOException {
+        if (!supervisor.start(timeout)) {
+            throw new IOException("the tunnel is still starting, and traffic waits for it");
+        }
+        LOG.log(Level.INFO, "tunnel started interface={0} kind=userspace", interfaceName);
+    }
+
+    private void handOver() throws IOException {
 
         DeviceState state = state();
         try {
             Files.deleteIfExists(socket());
-            supervisor.release(next);
+            supervisor.release();
+            start();
             DeviceTransfer.restore(state, this);
         } finally {
             state.destroy();

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.process.Tool;
 import warren.control.Finding;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;

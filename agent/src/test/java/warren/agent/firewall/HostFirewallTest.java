@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 
 /// Rules in real tables of iptables, in network namespaces of the test's own.

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.firewall.Rulesets.Use;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 
 /// The table in a network namespace of the test's own. `nft` is the real one, behind a script that

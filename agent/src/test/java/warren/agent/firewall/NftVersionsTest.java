@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.firewall.Rulesets.Use;
+import warren.agent.process.Tool;
 import warren.lab.DebianNft;
 import warren.lab.Lan;
 import warren.lab.Machine;

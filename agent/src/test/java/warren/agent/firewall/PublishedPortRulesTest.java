@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.agent.Eventually;
+import warren.agent.process.Tool;
 import warren.cluster.probe.Probe;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.tun.Tun;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.firewall;
+package warren.agent.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `nft` and `iptables` in the calling thread's network namespace.
-final class Tool {
+/// Runs a system program, such as `nft` or `systemctl`, in the calling thread's network namespace.
+public final class Tool {
     /// `iptables -w` waits indefinitely for a lock that another process holds.
     private static final long TIMEOUT_SECONDS = 30;
 
@@ -24,7 +24,7 @@ final class Tool {
     private static final String SYSTEM_PATH = "/usr/local/sbin:/usr/sbin:/sbin";
 
     /// The program ran and reported a failure.
-    static final class ExitException extends IOException {
+    public static final class ExitException extends IOException {
         private static final long serialVersionUID = 1;
 
         ExitException(String message) {
@@ -35,7 +35,7 @@ final class Tool {
     private Tool() {}
 
     /// The program's file, or null if it is not installed.
-    static @Nullable Path find(String program) {
+    public static @Nullable Path find(String program) {
         String path = System.getenv().getOrDefault("PATH", "") + ":" + SYSTEM_PATH;
         return Stream.of(path.split(":", -1))
                 .filter(directory -> directory.startsWith("/"))
@@ -47,12 +47,12 @@ final class Tool {
 
     /// @return its standard output and standard error
     /// @throws ExitException with the first line of its error message
-    static String run(String input, String... line) throws IOException {
+    public static String run(String input, String... line) throws IOException {
         return runAs(line[0], input, line);
     }
 
     /// @param name what error messages call the program
-    static String runAs(String name, String input, String... line) throws IOException {
+    public static String runAs(String name, String input, String... line) throws IOException {
         Process program = start(line);
         // Written and read concurrently: a program may fill its output pipe before it has read all.
         FutureTask<byte[]> output = new FutureTask<>(() -> read(program));
@@ -108,6 +108,7 @@ final class Tool {
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.command().set(0, file.toString());
         builder.environment().put("LC_ALL", "C");
+        builder.environment().remove("NOTIFY_SOCKET"); // systemctl would report its exit as ours
         return builder.start();
     }
 }

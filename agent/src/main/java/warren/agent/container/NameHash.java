@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.container;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/// Derives short, fixed-length names from long ones.
+public final class NameHash {
+    private NameHash() {}
+
+    /// The first bytes of the name's SHA-256, in hex.
+    public static String of(String name, int bytes) {
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(name.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest, 0, bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}
