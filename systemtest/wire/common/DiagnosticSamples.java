@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.why;
+package warren.agent.diagnostics;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -8,17 +8,18 @@ import warren.control.ContainerStatus;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 
-/// Prints a question and its answer in Base64, one datagram per line.
+/// Prints a request and its response in Base64, one datagram per line.
 final class DiagnosticSamples {
     static void main() throws ReflectiveOperationException {
-        print("QUESTION", MemberQuestion.about(MemberQuestion.Ask.ECHO, "a1b2", null));
-        print("ANSWER", new ContainerStatus("beta", "10.100.0.1"));
+        print("REQUEST", MemberQuestion.about(MemberQuestion.Ask.ECHO, "a1b2", null));
+        print("RESPONSE", new ContainerStatus("beta", "10.100.0.1"));
     }
 
     private static void print(String kind, Message message) throws ReflectiveOperationException {
-        Field code = Questions.class.getDeclaredField(kind);
+        Field code = DiagnosticTransport.class.getDeclaredField(kind);
         Method encode =
-                Questions.class.getDeclaredMethod("datagram", byte.class, long.class, byte[].class);
+                DiagnosticTransport.class.getDeclaredMethod(
+                        "datagram", byte.class, long.class, byte[].class);
         code.setAccessible(true);
         encode.setAccessible(true);
         IO.println(

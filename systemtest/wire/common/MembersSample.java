@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.probe;
+package warren.agent.peer;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +16,6 @@ final class MembersSample {
                 List.of(
                         "B".repeat(42) + "A= 192.0.2.7:4242",
                         "C".repeat(42) + "A= [2001:db8::7]:51820"));
-        new RelayDesk(new LinuxHost(null), directory, 250).resume();
+        new RelayRegistrar(new LinuxHost(null), directory, 250).resume();
     }
 }

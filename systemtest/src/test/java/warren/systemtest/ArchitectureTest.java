@@ -51,32 +51,27 @@ final class ArchitectureTest {
             cluster.network may use node store
             cluster.gossip may use node secret join network
             agent.problem may use
-            agent.loop may use
-            agent.store may use problem
             agent.config may use
-            agent.kernel may use problem
-            agent.firewall may use problem kernel
-            agent.path may use kernel
-            agent.container may use problem kernel store
-            agent.process may use problem
-            agent.tunnel may use problem process kernel path store
-            agent.migration may use problem store container
-            agent.dns may use problem kernel firewall container
-            agent.host may use problem dns process loop kernel firewall container tunnel
-            agent.probe may use problem loop host kernel firewall path
-            agent.member may use problem loop store host
-            agent.names may use problem config dns host kernel container member
-            agent.keys may use problem store host tunnel member
-            agent.reconcile may use problem loop config store host kernel firewall path probe container tunnel member names keys
-            agent.report may use kernel problem store host path container tunnel member reconcile
-            agent.health may use problem host firewall tunnel member
-            agent.why may use health probe problem config loop host kernel firewall path container tunnel member reconcile report
             agent.api may use
-            agent.metrics may use report problem api kernel
+            agent.store may use problem
+            agent.kernel may use problem
+            agent.process may use problem
+            agent.firewall may use problem kernel process
+            agent.container may use problem kernel store
+            agent.tunnel may use problem process kernel store
+            agent.migration may use store container
+            agent.dns may use problem kernel firewall container
+            agent.host may use dns process kernel firewall container tunnel
+            agent.member may use problem store host
+            agent.invitation may use api host store member
+            agent.map may use kernel container member
+            agent.peer may use problem host kernel firewall tunnel map
+            agent.names may use problem config dns host kernel container member map
+            agent.reconcile may use problem config store host kernel firewall container tunnel member map peer names
             agent.cni may use problem api store kernel container tunnel names reconcile
-            agent.invitation may use problem api host store member
-            agent.network may use problem api host container member engine
-            agent.engine may use problem api member loop store host kernel firewall container names reconcile""";
+            agent.engine may use problem api member store host kernel firewall container reconcile
+            agent.diagnostics may use problem host kernel firewall container member map peer names
+            agent.metrics may use problem api host kernel member map names diagnostics""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

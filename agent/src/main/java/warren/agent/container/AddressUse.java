@@ -33,6 +33,10 @@ public record AddressUse(
         conflicts = List.copyOf(conflicts);
     }
 
+    public boolean hasConflict(Container container) {
+        return conflicts.stream().anyMatch(it -> it.container().equals(container.name()));
+    }
+
     /// How many addresses of `prefix` are in use.
     public long in(IpPrefix prefix) {
         long ours = host != null && prefix.contains(host) ? 1 : 0;

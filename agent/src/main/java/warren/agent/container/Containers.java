@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -36,7 +36,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The node's containers and their addresses, in memory and on disk. Confined to the reconcile
-/// loop.
+/// loop, except for [#setNames].
 ///
 /// The order of writes protects addresses in a crash: an address is saved before a container gets
 /// it, and freed on disk only after the container has lost it.
@@ -57,7 +57,7 @@ public final class Containers {
     private final ClusterId cluster;
     private final OverlayNetwork network;
     private final AddressPlan plan;
-    private final SortedMap<String, Container> attached = new TreeMap<>();
+    private final SortedMap<String, Container> attached = new ConcurrentSkipListMap<>();
 
     /// When an address was reserved, by the name of a container that is not attached yet.
     private final Map<String, Long> reserved = new HashMap<>();
@@ -128,10 +128,6 @@ public final class Containers {
     /// See [AddressPlan#limitClaims].
     public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
         plan.limitClaims(recordExcess);
-    }
-
-    public IpAddress ipv6(Container container) {
-        return NodeAddress.container(cluster, container.address());
     }
 
     /// The node's own address in the overlay network; null while it has none.
@@ -329,19 +325,24 @@ public final class Containers {
         return add(Container.waiting(name, netns, address), mtu);
     }
 
-    /// Replaces the DNS names of the containers with these keys.
+    /// Replaces the DNS names of the containers with these keys, in memory. May be called from any
+    /// thread.
     ///
-    /// @return whether any changed
-    public boolean setNames(Map<String, ContainerNames> names) throws IOException {
-        List<Container> before = List.copyOf(attached.values());
-        attached.replaceAll(
-                (name, container) ->
-                        container.withNames(names.getOrDefault(name, container.names())));
-        boolean changed = !before.equals(List.copyOf(attached.values()));
-        if (changed) {
-            file.save(attached.values());
+    /// @return whether any changed, so that [#save] is due
+    public boolean setNames(Map<String, ContainerNames> names) {
+        boolean changed = false;
+        for (Container container : attached.values()) {
+            ContainerNames next = names.getOrDefault(container.name(), container.names());
+            changed |=
+                    !next.equals(container.names())
+                            && attached.replace(
+                                    container.name(), container, container.withNames(next));
         }
         return changed;
+    }
+
+    public void save() throws IOException {
+        file.save(attached.values());
     }
 
     private static void requireSame(
@@ -413,7 +414,8 @@ public final class Containers {
 
     private void plug(Container container, int mtu) throws IOException {
         List<IpPrefix> prefixes = network.around(container.address()).prefixes(cluster);
-        attacher.attach(container, ipv6(container), prefixes, mtu);
+        attacher.attach(
+                container, NodeAddress.container(cluster, container.address()), prefixes, mtu);
     }
 
     /// Identifies the namespace again, because it may have gone since the address was reserved. If

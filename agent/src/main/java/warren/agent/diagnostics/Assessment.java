@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
@@ -63,7 +64,7 @@ public record Assessment(
 
     private static CheckResult relevant(
             CheckResult check, List<Finding> tolerated, List<String> relayed) {
-        String healthy = check.healthy();
+        String healthy = check.summary();
         List<Finding> findings = new ArrayList<>();
         for (Finding finding : check.findings()) {
             if (!tolerated.contains(finding)) {

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.tunnel.PeerWatch;
+import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -22,16 +23,16 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
     /// `nowNanos`
     static Connections of(
             List<Member> members,
-            Map<NodeId, PeerWatch.Contact> contacts,
+            Function<NodeId, Contact> contacts,
             Map<NodeId, Long> unanswered,
             Instant now,
             long nowNanos) {
         List<SilentPeer> silent = new ArrayList<>();
         int connected = 0;
         for (Member member : members) {
-            PeerWatch.Contact contact = contacts.get(member.id());
+            Contact contact = contacts.apply(member.id());
             Long pinged = unanswered.get(member.id());
-            Instant since = contact == null ? null : contact.silentSince(now);
+            Instant since = contact.silentSince(now);
             if (pinged != null) {
                 since = earlier(since, now.minusNanos(nowNanos - pinged));
             }
@@ -40,7 +41,7 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
             }
             if (since != null) {
                 silent.add(new SilentPeer(member, since));
-            } else if (contact != null && contact.isConnected(now)) {
+            } else if (contact.isConnected(now)) {
                 connected++;
             }
         }

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.PeerEvidence.Fact;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.map.SelectedPath;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
@@ -25,11 +27,18 @@ record Diagnosis(
     /// More than clocks differ that are set by NTP, or by hand with care.
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
-    /// @param kind as `warren peers` shows it
+    /// @param selected null if no path carries traffic
+    /// @param text the same as `warren peers` shows it
     /// @param large whether packets of `mtu` bytes pass
     /// @param container whether the target answers; true if there is none
     /// @param details steps that only inform
-    record Path(String kind, int mtu, boolean large, boolean container, List<Step> details) {}
+    record Path(
+            @Nullable SelectedPath selected,
+            String text,
+            int mtu,
+            boolean large,
+            boolean container,
+            List<Step> details) {}
 
     Explanation explain() {
         Finding silence = health.causes().get(peer.silentPeer().member().id());
@@ -47,14 +56,14 @@ record Diagnosis(
         List<Step> steps = new ArrayList<>(steps(own, peer.name()));
         if (remote != null) {
             steps.addAll(steps(remote, own.node()));
-            steps.addAll(CheckResult.of("clock", "the clocks agree", skew).steps(own.node()));
+            steps.addAll(Steps.of(own.node(), CheckResult.of("clock", "the clocks agree", skew)));
         }
         steps.addAll(path.details);
         steps.add(
                 result(
                         "tunnel",
                         peer.isConnected(),
-                        peer.name() + " answers through the tunnel, " + path.kind,
+                        peer.name() + " answers through the tunnel, " + path.text,
                         peer.name() + " does not answer through the tunnel"));
         if (peer.isConnected()) {
             steps.addAll(throughTunnel());
@@ -72,7 +81,7 @@ record Diagnosis(
             return own.node() + " does not reach " + what + ": " + sentence(cause);
         }
         return "%s reaches %s (%s, packets of up to %d bytes)"
-                        .formatted(own.node(), what, path.kind, path.mtu)
+                        .formatted(own.node(), what, path.text, path.mtu)
                 + (onPath.isEmpty() ? "" : ". But " + sentence(onPath.getFirst()));
     }
 
@@ -124,7 +133,7 @@ record Diagnosis(
     }
 
     private boolean isRelayed() {
-        return peer.isConnected() && path.kind.startsWith("relayed");
+        return peer.isConnected() && path.selected instanceof SelectedPath.Relayed;
     }
 
     /// The steps of one end. It reports drops at the tunnel's port as bad, but they are only if
@@ -164,7 +173,7 @@ record Diagnosis(
         if (remote.steps().stream().noneMatch(step -> step.about().equals("container"))) {
             return missing(peer.name(), address);
         }
-        return path.kind.equals("vxlan")
+        return path.selected instanceof SelectedPath.Vxlan
                 ? ProblemCode.VXLAN_BLOCKED.of(
                         "container traffic uses VXLAN, which appears to be blocked",
                         "open UDP 4789 between "

@@ -12,30 +12,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.member.GossipLoop;
-import warren.agent.reconcile.Reconciler;
-import warren.agent.tunnel.PeerWatch;
+import warren.agent.map.LiveMap;
+import warren.agent.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.control.MemberQuestion;
 
 /// Finds other members, and asks them questions, several at a time. Thread-safe.
-final class DiagnosticClient {
-    private final Host host;
-    private final GossipLoop gossip;
-    private final Reconciler reconciler;
-    private final DiagnosticTransport transport;
-
-    DiagnosticClient(
-            Host host, GossipLoop gossip, Reconciler reconciler, DiagnosticTransport transport) {
-        this.host = host;
-        this.gossip = gossip;
-        this.reconciler = reconciler;
-        this.transport = transport;
-    }
+record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransport transport) {
 
     @Nullable Member find(Predicate<Member> which) {
-        return gossip.view().members().stream().filter(which).findFirst().orElse(null);
+        return map.get().view().members().stream().filter(which).findFirst().orElse(null);
     }
 
     /// @param id in hex, as questions have it
@@ -46,12 +33,12 @@ final class DiagnosticClient {
     /// The members with which this node exchanged something lately.
     List<Member> connected() {
         Instant now = host.instant();
-        return gossip.view().members().stream().filter(it -> isConnected(it, now)).toList();
-    }
-
-    private boolean isConnected(Member member, Instant now) {
-        PeerWatch.Contact contact = reconciler.contacts().get(member.id());
-        return member.state() == MemberState.ALIVE && contact != null && contact.isConnected(now);
+        return map.get().peers().stream()
+                .filter(
+                        it ->
+                                it.state() == MemberState.ALIVE
+                                        && paths.contact(it.id()).isConnected(now))
+                .toList();
     }
 
     /// @return null if no answer came in time

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
-import warren.agent.member.GossipLoop;
+import warren.agent.map.LiveMap;
 import warren.agent.member.Rejoiner;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
@@ -24,40 +24,22 @@ import warren.net.IpAddress;
 
 /// Answers the questions of other members about this node's paths. Every answer only tells: nothing
 /// changes by it. Thread-safe.
-final class DiagnosticHandler {
+record DiagnosticHandler(
+        Host host,
+        LiveMap map,
+        LocalChecks localChecks,
+        DiagnosticClient client,
+        PathExplainer explainer,
+        PathPing ping,
+        PathMatrix matrix) {
     /// For a member that this one asks on behalf of another.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
     /// For a TCP connection.
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(800);
 
-    /// The target of a `CONNECT_TIMEOUT` from a node that knows that it is not behind NAT.
+    /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
     static final String NO_NAT = "no-nat";
-
-    private final Host host;
-    private final GossipLoop gossip;
-    private final LocalChecks localChecks;
-    private final DiagnosticClient client;
-    private final PathExplainer explainer;
-    private final PathPing ping;
-    private final PathMatrix matrix;
-
-    DiagnosticHandler(
-            Host host,
-            GossipLoop gossip,
-            LocalChecks localChecks,
-            DiagnosticClient client,
-            PathExplainer explainer,
-            PathPing ping,
-            PathMatrix matrix) {
-        this.host = host;
-        this.gossip = gossip;
-        this.localChecks = localChecks;
-        this.client = client;
-        this.explainer = explainer;
-        this.ping = ping;
-        this.matrix = matrix;
-    }
 
     /// @param from vouched for by the tunnel
     /// @return null to say nothing
@@ -102,7 +84,7 @@ final class DiagnosticHandler {
     }
 
     private String name() {
-        return gossip.view().own().name();
+        return map.get().own().name();
     }
 
     private static List<IpAddress> addresses(@Nullable String target) throws IOException {

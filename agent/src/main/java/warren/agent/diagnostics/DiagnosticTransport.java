@@ -13,9 +13,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.GossipSocket;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.host.OverlaySocket;
 import warren.net.IpAddress;
 
 /// Asks other members' agents, and answers them, by UDP inside the tunnel. Thread-safe.
@@ -43,7 +43,6 @@ final class DiagnosticTransport implements AutoCloseable {
     /// How many of them one member may ask.
     private static final int MAX_PER_MEMBER = 4;
 
-    private static final long REBIND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -57,21 +56,21 @@ final class DiagnosticTransport implements AutoCloseable {
     private record RequestId(IpAddress peer, long number) {}
 
     private final Host host;
-    private final IpAddress own;
+
     private final Handler handler;
     private final Loop loop;
     private final AtomicLong numbers;
     private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
     private final Map<RequestId, Boolean> inProgress = new ConcurrentHashMap<>();
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
-    private volatile @Nullable GossipSocket socket;
+    private final OverlaySocket socket;
 
     /// @param own this node's address
     DiagnosticTransport(Host host, IpAddress own, Handler handler) {
         this.host = host;
-        this.own = own;
+        this.socket = new OverlaySocket(host, own, PORT, this::receive);
         this.handler = handler;
-        this.loop = host.loop("questions", this::bind);
+        this.loop = host.loop("diagnostics", this::bind);
         this.numbers = new AtomicLong(host.random().nextLong());
     }
 
@@ -79,18 +78,9 @@ final class DiagnosticTransport implements AutoCloseable {
         loop.start();
     }
 
-    /// The node's address may come late, with the tunnel.
     private long bind(long nowNanos) {
-        GossipSocket open = socket;
-        if (open == null || !open.isOpen()) {
-            try {
-                socket = host.openGossip(own, PORT, this::receive);
-            } catch (IOException e) {
-                LOG.log(Level.DEBUG, "no questions yet reason={0}", e.getMessage());
-                return nowNanos + REBIND_NANOS;
-            }
-        }
-        return nowNanos + TimeUnit.MINUTES.toNanos(1);
+        return nowNanos
+                + (socket.bind() ? TimeUnit.MINUTES.toNanos(1) : OverlaySocket.REBIND_NANOS);
     }
 
     /// Asks a member, and repeats the question until the answer comes. Blocks the calling thread.
@@ -104,9 +94,8 @@ final class DiagnosticTransport implements AutoCloseable {
         responses.put(id, new byte[0]);
         try {
             while (host.nanoTime() - startNanos < timeout.toNanos()) {
-                GossipSocket open = socket;
-                if (open != null && host.nanoTime() - nextNanos >= 0) {
-                    open.send(member, datagram);
+                if (host.nanoTime() - nextNanos >= 0) {
+                    socket.send(member, datagram);
                     nextNanos += REPEAT_NANOS;
                 }
                 host.sleep(POLL_NANOS);
@@ -146,7 +135,7 @@ final class DiagnosticTransport implements AutoCloseable {
                     inProgress.keySet().stream().filter(it -> it.peer.equals(from)).count()
                             <= MAX_PER_MEMBER;
             if (fair && permits.tryAcquire()) {
-                host.start("question", () -> handle(id, content));
+                host.start("diagnostic", () -> handle(id, content));
             } else {
                 inProgress.remove(id);
             }
@@ -156,9 +145,8 @@ final class DiagnosticTransport implements AutoCloseable {
     private void handle(RequestId id, byte[] request) {
         try {
             byte[] response = handler.handle(id.peer, request);
-            GossipSocket open = socket;
-            if (response != null && open != null) {
-                open.send(id.peer, datagram(RESPONSE, id.number, response));
+            if (response != null) {
+                socket.send(id.peer, datagram(RESPONSE, id.number, response));
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "no answer to={0} reason={1}", id.peer, e.getMessage());
@@ -170,14 +158,7 @@ final class DiagnosticTransport implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
-            loop.stop(TIMEOUT);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        GossipSocket open = socket;
-        if (open != null) {
-            open.close();
-        }
+        loop.stop(TIMEOUT);
+        socket.close();
     }
 }

@@ -3,36 +3,27 @@ package warren.agent.diagnostics;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.AgentConfig;
 import warren.agent.diagnostics.TargetResolver.Target;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
-import warren.agent.path.SelectedPath;
-import warren.agent.probe.Prober;
-import warren.agent.reconcile.Reconciler;
-import warren.agent.tunnel.PeerWatch;
-import warren.cluster.node.ClusterDescriptor;
+import warren.agent.names.Names;
+import warren.agent.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeId;
 import warren.control.Explanation;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
-import warren.control.PeerStatus;
 import warren.control.PingReport;
 import warren.control.Problem;
 import warren.control.RefusedException;
-import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
@@ -42,32 +33,10 @@ public final class Diagnostics implements AutoCloseable {
     /// For a whole examination by another node.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
-    /// What the node provides.
-    ///
-    /// @param names returns the addresses that a name stands for
-    /// @param dns tests DNS from inside the containers
-    /// @param local runs the local checks
-    /// @param peers returns the other nodes as `warren peers` shows them
-    /// @param recentPeers the same without waiting for the tunnel
-    public record Parts(
-            Host host,
-            AgentConfig config,
-            ClusterDescriptor cluster,
-            PacketFilter filter,
-            GossipLoop gossip,
-            Reconciler reconciler,
-            Function<String, List<IpAddress>> names,
-            Supplier<List<Step>> dns,
-            Supplier<List<CheckResult>> local,
-            Prober prober,
-            Rejoiner rejoiner,
-            Supplier<List<PeerStatus>> peers,
-            Supplier<List<PeerSummary>> recentPeers) {}
-
-    private final GossipLoop gossip;
+    private final LiveMap map;
     private final DiagnosticTransport transport;
     private final DiagnosticClient client;
-    private final LocalChecks localChecks;
+
     private final TargetResolver targets;
     private final PathExplainer explainer;
     private final PathPing ping;
@@ -76,45 +45,38 @@ public final class Diagnostics implements AutoCloseable {
     private final Doctor doctor;
     private final Health health;
 
-    public Diagnostics(Parts parts) {
-        Host host = parts.host;
-        this.gossip = parts.gossip;
-        Reconciler reconciler = parts.reconciler;
-        IpAddress own = NodeAddress.of(parts.cluster.id(), gossip.view().own().id());
+    public Diagnostics(
+            Host host,
+            LiveMap map,
+            GossipLoop gossip,
+            PathLoop paths,
+            StatusReport report,
+            LocalHealth local,
+            PacketFilter filter,
+            Names names,
+            Rejoiner rejoiner,
+            int tunnelPort) {
+        this.map = map;
+        IpAddress own = NodeAddress.of(map.get().cluster().id(), map.get().own().id());
         this.transport = new DiagnosticTransport(host, own, this::handle);
-        this.client = new DiagnosticClient(host, gossip, reconciler, transport);
-        this.localChecks = new LocalChecks(parts);
+        this.client = new DiagnosticClient(host, map, paths, transport);
+        LocalChecks checks = new LocalChecks(host, map, paths, local);
         this.targets =
                 new TargetResolver(
-                        parts.cluster,
+                        map,
                         gossip,
                         name -> {
-                            IpAddress here = localChecks.find(name);
-                            return here == null ? parts.names.apply(name) : List.of(here);
+                            IpAddress here = checks.find(name);
+                            return here == null ? names.find(name) : List.of(here);
                         });
-        PeerTester tester = new PeerTester(parts, client);
-        this.health =
-                new Health(
-                        host,
-                        gossip,
-                        reconciler::contacts,
-                        peer -> hasRelayedSession(reconciler, peer, host.instant()),
-                        parts.local,
-                        tester::testAll);
-        this.explainer = new PathExplainer(parts, localChecks, targets, client, tester, health);
-        this.ping = new PathPing(host, reconciler, client, explainer);
-        this.matrix = new PathMatrix(parts, client, health);
-        this.handler =
-                new DiagnosticHandler(host, gossip, localChecks, client, explainer, ping, matrix);
-        this.doctor = new Doctor(parts, client, health);
-    }
-
-    /// A selected relay is not enough: it is also tried when no path works at all.
-    private static boolean hasRelayedSession(Reconciler reconciler, NodeId peer, Instant now) {
-        PeerWatch.Contact contact = reconciler.contacts().get(peer);
-        return reconciler.selectedPaths().all().get(peer) instanceof SelectedPath.Relayed path
-                && contact != null
-                && contact.isConnectedAt(path.relay(), now);
+        PeerTester tester = new PeerTester(host, map, gossip, paths, rejoiner, client, tunnelPort);
+        this.health = new Health(host, gossip, map, paths, local, tester);
+        this.explainer =
+                new PathExplainer(host, map, report, checks, targets, client, tester, health);
+        this.ping = new PathPing(host, map, report, client);
+        this.matrix = new PathMatrix(map, gossip, report, client, health);
+        this.handler = new DiagnosticHandler(host, map, checks, client, explainer, ping, matrix);
+        this.doctor = new Doctor(host, map, filter, names, client, health);
     }
 
     public Health health() {
@@ -170,11 +132,11 @@ public final class Diagnostics implements AutoCloseable {
         if (target.node() == null) {
             throw new RefusedException(new Problem("that is on the local node", null));
         }
-        return ping.ping(gossip.view().own().name(), target.node(), target.address());
+        return ping.ping(map.get().own().name(), target.node(), target.address());
     }
 
     /// Checks this machine against the network requirements.
-    public Explanation doctor() throws IOException {
+    public Explanation doctor() {
         return doctor.run();
     }
 }

@@ -3,16 +3,24 @@ package warren.agent.diagnostics;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.names.Names;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
+import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
@@ -24,32 +32,27 @@ import warren.tunnel.relay.RelayOptions;
 
 /// Reports every health check, and adds the tests that are too expensive for `status`. Changes
 /// nothing. Thread-safe; blocks for some seconds.
-final class Doctor {
+record Doctor(
+        Host host,
+        LiveMap map,
+        PacketFilter filter,
+        Names names,
+        DiagnosticClient client,
+        Health health) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
-    private final Diagnostics.Parts parts;
-    private final DiagnosticClient client;
-    private final Health health;
-
-    Doctor(Diagnostics.Parts parts, DiagnosticClient client, Health health) {
-        this.health = health;
-        this.parts = parts;
-        this.client = client;
-    }
-
-    Explanation run() throws IOException {
-        String here = parts.gossip().view().own().name();
+    Explanation run() {
         Assessment assessment = health.reassess();
-        DoctorReport report = new DoctorReport(here);
+        DoctorReport report = new DoctorReport(map.get().own().name());
         assessment.local().forEach(report::add);
         PeerCount count = assessment.count();
-        String connected = count.connected() + " of " + count.total() + " peers connected";
-        if (assessment.remote().isEmpty() && count.connected() == 0) {
-            report.note(Step.unknown(here, "peers", connected));
-        } else {
-            report.add(new CheckResult("peers", connected, assessment.remote()));
-        }
+        report.add(
+                new CheckResult(
+                        "peers",
+                        count.connected() + " of " + count.total() + " peers connected",
+                        count.connected() > 0,
+                        assessment.remote()));
         // A problem that stops the tunnel would fail these tests too, and they would name a false
         // cause.
         if (CheckResult.findingsOf(assessment.local()).stream()
@@ -60,149 +63,125 @@ final class Doctor {
     }
 
     private void test(DoctorReport report) {
-        String here = report.node();
+        String here = map.get().own().name();
         if (!report.has(ProblemCode.RULESET_OUTDATED)) {
-            NftablesCheck.run(parts.filter(), report);
+            report.testNftables(filter);
         }
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
-            boolean nat = parts.reconciler().paths().nat() != null;
-            request(sampled, Ask.KNOCK, nat ? null : DiagnosticHandler.NO_NAT, Step.class)
-                    .forEach(step -> report.add(ProblemCode.JOIN_PORT_BLOCKED, step));
+            String target = map.get().paths().nat() == null ? DiagnosticHandler.NO_NAT : null;
+            for (Step step : request(sampled, Ask.KNOCK, target, Step.class)) {
+                report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
+            }
         }
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
+            long ahead = side.clockMillis() - host.instant().toEpochMilli();
             report.add(
                     CheckResult.of(
                             "clock",
                             "in sync with " + side.node(),
-                            Diagnosis.skew(
-                                    side.node(),
-                                    side.clockMillis() - parts.host().instant().toEpochMilli())));
+                            Diagnosis.skew(side.node(), ahead)));
         }
-        report.note(nat(here));
+        report.add(nat(map.get()));
         if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
-            vxlan(here).forEach(step -> report.add(ProblemCode.VXLAN_BLOCKED, step));
+            vxlan(map.get()).forEach(result -> report.addTest(here, result));
         }
-        report.add(ProblemCode.MTU_TOO_SMALL, mtu(here));
+        report.add(mtu(map.get()));
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
-            parts.dns().get().forEach(step -> report.add(ProblemCode.DNS_FAILED, step));
+            names.check().forEach(result -> report.addTest(here, result));
         }
-    }
-
-    /// @param problem null if all is well
-    private static Step step(String node, String about, @Nullable String problem, String fine) {
-        return problem == null ? Step.good(node, about, fine) : Step.bad(node, about, problem);
     }
 
     /// Asks other members about this node.
     private <T extends Record & Message> List<T> request(
             List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
-        MemberQuestion request =
-                MemberQuestion.about(ask, parts.gossip().view().own().id().toString(), target);
-        List<T> answers = new ArrayList<>();
-        for (DiagnosticClient.Response response :
-                client.requestAll(members, request, PathExplainer.REQUEST_TIMEOUT)) {
+        MemberQuestion request = MemberQuestion.about(ask, map.get().own().id().toString(), target);
+        List<T> responses = new ArrayList<>();
+        for (var response : client.requestAll(members, request, PathExplainer.REQUEST_TIMEOUT)) {
             try {
-                answers.add(Message.read(type, response.json()));
+                responses.add(Message.read(type, response.json()));
             } catch (IOException _) {
-                // A member of another version has no say.
+                // The member runs another release.
             }
         }
-        return answers;
+        return responses;
     }
 
-    /// Whether a NAT stands between this node and others, and who forwards to it then.
-    private Step nat(String here) {
-        String nat = LocalChecks.nat(parts.reconciler().paths());
+    /// Whether this node is behind a NAT, and which members relay for it then.
+    private CheckResult nat(NetworkMap now) {
+        String nat = LocalChecks.nat(now.paths());
         if (nat == null) {
             return client.connected().isEmpty()
-                    ? Step.unknown(here, "NAT", "no other node to test with")
-                    : Step.good(here, "NAT", "no peer sees this node behind a NAT");
+                    ? CheckResult.inconclusive("NAT", "no other node to test with")
+                    : CheckResult.passed("NAT", "no peer sees this node behind a NAT");
         }
-        List<NodeId> relays = parts.gossip().view().own().content().relays();
-        String names =
-                parts.gossip().view().members().stream()
-                        .filter(member -> relays.contains(member.id()))
-                        .map(member -> member.record().name())
+        String relays =
+                now.view().members().stream()
+                        .map(Member::id)
+                        .filter(now.own().content().relays()::contains)
+                        .map(now::name)
                         .collect(Collectors.joining(" and "));
-        String seen = nat + "; ";
-        return names.isEmpty()
-                ? Step.unknown(
-                        here,
+        return relays.isEmpty()
+                ? CheckResult.inconclusive(
                         "NAT",
-                        seen
-                                + "it has no relay, which peers behind NAT may need; open UDP "
+                        nat
+                                + "; it has no relay, which peers behind NAT may need; open UDP "
                                 + RelayOptions.PORT
                                 + " on a node that all nodes can reach")
-                : Step.good(
-                        here,
-                        "NAT",
-                        seen + "if hole punching fails, traffic is relayed by " + names);
+                : CheckResult.passed(
+                        "NAT", nat + "; if hole punching fails, traffic is relayed by " + relays);
     }
 
     /// Whether VXLAN gets through, where it is in use.
-    private List<Step> vxlan(String here) {
+    private List<CheckResult> vxlan(NetworkMap now) {
         List<Member> near =
                 client.connected().stream()
-                        .filter(
-                                member ->
-                                        parts.reconciler()
-                                                .selectedPaths()
-                                                .isUnencrypted(member.id()))
+                        .filter(it -> now.usesVxlan(it.id()))
                         .limit(SAMPLED_PEERS)
                         .toList();
         MemberQuestion echo = MemberQuestion.about(Ask.ECHO, "", null);
-        List<Step> steps = new ArrayList<>();
-        for (DiagnosticClient.Response response :
-                client.requestAll(near, echo, PathExplainer.REQUEST_TIMEOUT)) {
+        List<CheckResult> results = new ArrayList<>();
+        for (var response : client.requestAll(near, echo, PathExplainer.REQUEST_TIMEOUT)) {
             String name = response.sender().record().name();
-            steps.add(
-                    step(
-                            here,
+            Finding blocked =
+                    ProblemCode.VXLAN_BLOCKED.of(
+                            "VXLAN to " + name + " is blocked",
+                            "open the port between the nodes, or run `warren trust SUBNET --remove`");
+            results.add(
+                    CheckResult.of(
                             "UDP 4789",
-                            isReached(response)
-                                    ? null
-                                    : "VXLAN to "
-                                            + name
-                                            + " is blocked; open the port between the nodes, or run `warren trust"
-                                            + " SUBNET --remove`",
-                            "VXLAN reaches " + name));
+                            "VXLAN reaches " + name,
+                            isReached(response) ? null : blocked));
         }
-        return steps;
+        return results;
     }
 
-    /// Whether the node's address in the overlay network answers, which goes the way of containers.
+    /// Whether the node's address in the overlay network answers. It is routed like a container's.
     private boolean isReached(DiagnosticClient.Response response) {
         try {
             String address = Message.read(ContainerStatus.class, response.json()).address();
             return address.isEmpty()
-                    || parts.host()
-                            .isAnswering(IpAddress.parse(address), PathExplainer.PING_TIMEOUT);
+                    || host.isAnswering(IpAddress.parse(address), PathExplainer.PING_TIMEOUT);
         } catch (IOException | IllegalArgumentException _) {
-            return true; // a member of another version, which says nothing
+            return true; // the member runs another release, so this proves nothing
         }
     }
 
-    private Step mtu(String here) {
-        Member narrowest =
-                client.connected().stream()
-                        .min(
-                                Comparator.comparingInt(
-                                        it -> parts.reconciler().selectedPaths().mtu(it.id())))
-                        .orElse(null);
-        if (narrowest == null) {
-            return Step.unknown(here, "MTU", "there is no path to measure");
+    private CheckResult mtu(NetworkMap now) {
+        List<NodeId> connected = client.connected().stream().map(Member::id).toList();
+        if (connected.isEmpty()) {
+            return CheckResult.inconclusive("MTU", "there is no path to measure");
         }
-        int mtu = parts.reconciler().selectedPaths().mtu(narrowest.id());
-        String path = "the path MTU to " + narrowest.record().name() + " is " + mtu + " bytes";
-        return step(
-                here,
+        NodeId narrowest = Collections.min(connected, Comparator.comparingInt(now::mtu));
+        int mtu = now.mtu(narrowest);
+        String path = "the path MTU to " + now.name(narrowest) + " is " + mtu + " bytes";
+        Finding small =
+                ProblemCode.MTU_TOO_SMALL.of(
+                        path + " in the tunnel, too small for IPv6, so packets are fragmented",
+                        "raise the underlay MTU to 1360 or more");
+        return CheckResult.of(
                 "MTU",
-                mtu < HostNetwork.MIN_MTU
-                        ? path
-                                + " in the tunnel, too small for IPv6, so packets are fragmented; raise"
-                                + " the underlay MTU to 1360 or more"
-                        : null,
-                path + (client.connected().size() > 1 ? ", the lowest of all paths" : ""));
+                path + (connected.size() > 1 ? ", the lowest of all paths" : ""),
+                mtu < HostNetwork.MIN_MTU ? small : null);
     }
 }

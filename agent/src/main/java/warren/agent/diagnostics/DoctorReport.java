@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import warren.agent.firewall.NftFeature;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
@@ -18,29 +23,39 @@ public final class DoctorReport {
         this.node = node;
     }
 
-    public String node() {
-        return node;
-    }
-
     public void add(CheckResult check) {
-        steps.addAll(check.steps(node));
+        steps.addAll(Steps.of(node, check));
         findings.addAll(check.findings());
     }
 
-    /// Adds a step. A bad one is also a finding with this code, unless there is one already.
-    public void add(ProblemCode code, Step step) {
-        steps.add(step);
-        if (step.isBad() && !has(code)) {
-            findings.add(Steps.finding(code, step));
+    /// Adds a test that is repeated for several peers or containers. Each kind of failure becomes
+    /// one finding.
+    ///
+    /// @param by the node that ran it
+    void addTest(String by, CheckResult test) {
+        steps.addAll(Steps.of(by, test));
+        test.findings().stream()
+                .filter(it -> findings.stream().noneMatch(known -> known.code().equals(it.code())))
+                .forEach(findings::add);
+    }
+
+    /// Loads a trial ruleset. That starts a process, so `status` does not do it.
+    public void testNftables(PacketFilter filter) {
+        try {
+            Set<NftFeature> missing = filter.checkSupport();
+            add(CheckResult.passed("nftables", "the kernel and `nft` accept the ruleset"));
+            missing.forEach(it -> add(CheckResult.inconclusive("nftables", it.absence())));
+        } catch (IOException e) {
+            addTest(
+                    node,
+                    CheckResult.failed(
+                            "nftables",
+                            ProblemCode.RULESET_FAILED,
+                            String.valueOf(e.getMessage())));
         }
     }
 
-    /// Adds a step that only informs.
-    public void note(Step step) {
-        steps.add(step);
-    }
-
-    public boolean has(ProblemCode code) {
+    boolean has(ProblemCode code) {
         return code.isIn(findings);
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
+import warren.agent.map.SelectedPath;
 import warren.agent.member.GossipLoop;
-import warren.agent.tunnel.PeerWatch;
+import warren.agent.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 
@@ -38,10 +37,10 @@ public final class Health {
 
     private final Host host;
     private final GossipLoop gossip;
-    private final Supplier<Map<NodeId, PeerWatch.Contact>> contacts;
-    private final Predicate<NodeId> isRelayed;
-    private final Supplier<List<CheckResult>> local;
-    private final Function<List<SilentPeer>, List<PeerEvidence>> tester;
+    private final LiveMap map;
+    private final PathLoop paths;
+    private final LocalHealth local;
+    private final PeerTester tester;
     private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
 
     /// When silent peers last passed a test. Gossip takes seconds to notice a recovery, and would
@@ -50,18 +49,17 @@ public final class Health {
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    /// @param tester tests peers in parallel
-    public Health(
+    Health(
             Host host,
             GossipLoop gossip,
-            Supplier<Map<NodeId, PeerWatch.Contact>> contacts,
-            Predicate<NodeId> isRelayed,
-            Supplier<List<CheckResult>> local,
-            Function<List<SilentPeer>, List<PeerEvidence>> tester) {
+            LiveMap map,
+            PathLoop paths,
+            LocalHealth local,
+            PeerTester tester) {
         this.host = host;
         this.gossip = gossip;
-        this.contacts = contacts;
-        this.isRelayed = isRelayed;
+        this.map = map;
+        this.paths = paths;
         this.local = local;
         this.tester = tester;
     }
@@ -93,7 +91,7 @@ public final class Health {
             host.start("health", () -> refresh(named));
         }
         known.sort(Comparator.comparing(PeerEvidence::handle));
-        return Assessment.of(local.get(), connections, known, relayed(connections));
+        return Assessment.of(local.results(), connections, known, relayed(connections));
     }
 
     private void refresh(List<SilentPeer> named) {
@@ -107,7 +105,7 @@ public final class Health {
     private Assessment assess(Predicate<PeerEvidence> reusable) {
         Connections connections = connections();
         List<PeerEvidence> tested = test(select(connections), reusable);
-        return Assessment.of(local.get(), connections, tested, relayed(connections));
+        return Assessment.of(local.results(), connections, tested, relayed(connections));
     }
 
     /// Selects the peers to test, and discards the results of all others.
@@ -129,7 +127,7 @@ public final class Health {
                 untested.add(silentPeer);
             }
         }
-        for (PeerEvidence fresh : tester.apply(untested)) {
+        for (PeerEvidence fresh : tester.testAll(untested)) {
             results.put(fresh.silentPeer().member().id(), fresh);
             noteAnswer(fresh);
             tested.add(fresh);
@@ -153,7 +151,7 @@ public final class Health {
         }
         Connections connections = connections();
         return Assessment.of(
-                local.get(),
+                local.results(),
                 new Connections(connections.count(), List.of()),
                 Stream.ofNullable(peer).toList(),
                 relayed(connections));
@@ -164,9 +162,8 @@ public final class Health {
                 connections.silent().stream()
                         .map(each -> each.member().id())
                         .collect(Collectors.toSet());
-        return gossip.view().members().stream()
-                .filter(each -> each.state().isListed() && !silent.contains(each.id()))
-                .filter(each -> isRelayed.test(each.id()))
+        return map.get().peers().stream()
+                .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
                 .map(each -> each.record().name())
                 .sorted()
                 .toList();
@@ -194,17 +191,19 @@ public final class Health {
     }
 
     private Connections connections() {
-        List<Member> listed =
-                gossip.view().members().stream().filter(each -> each.state().isListed()).toList();
-        return Connections.of(listed, contacts.get(), unanswered(), host.instant(), host.nanoTime())
+        Map<NodeId, Long> unanswered = gossip.status().unanswered();
+        return Connections.of(
+                        map.get().peers(),
+                        paths::contact,
+                        unanswered,
+                        host.instant(),
+                        host.nanoTime())
                 .after(answered);
     }
 
-    private Map<NodeId, Long> unanswered() {
-        try {
-            return gossip.unanswered();
-        } catch (IOException _) { // a local check reports the stalled loop
-            return Map.of();
-        }
+    /// A selected relay is not enough: it is also tried when no path works at all.
+    private boolean isRelayed(NodeId peer) {
+        return map.get().path(peer) instanceof SelectedPath.Relayed path
+                && paths.contact(peer).isConnectedAt(path.relay(), host.instant());
     }
 }

@@ -4,16 +4,17 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.diagnostics.TargetResolver.Target;
+import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.member.GossipLoop;
-import warren.agent.path.PathSnapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
@@ -23,7 +24,6 @@ import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.PathSide;
-import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.Step;
 import warren.net.Endpoint;
@@ -31,7 +31,15 @@ import warren.net.IpAddress;
 
 /// Explains paths that begin on this node: tries them, looks at both sides, and has [Diagnosis]
 /// judge. Thread-safe; blocks for a few seconds.
-final class PathExplainer {
+record PathExplainer(
+        Host host,
+        LiveMap map,
+        StatusReport report,
+        LocalChecks localChecks,
+        TargetResolver targets,
+        DiagnosticClient client,
+        PeerTester tester,
+        Health health) {
     /// A handshake and a ping around the world take less.
     static final Duration PING_TIMEOUT = Duration.ofMillis(800);
 
@@ -39,30 +47,6 @@ final class PathExplainer {
 
     /// Of IPv6 and UDP.
     private static final int HEADERS = 48;
-
-    private final Diagnostics.Parts parts;
-    private final GossipLoop gossip;
-    private final LocalChecks localChecks;
-    private final TargetResolver targets;
-    private final DiagnosticClient client;
-    private final PeerTester tester;
-    private final Health health;
-
-    PathExplainer(
-            Diagnostics.Parts parts,
-            LocalChecks localChecks,
-            TargetResolver targets,
-            DiagnosticClient client,
-            PeerTester tester,
-            Health health) {
-        this.tester = tester;
-        this.health = health;
-        this.parts = parts;
-        this.gossip = parts.gossip();
-        this.localChecks = localChecks;
-        this.targets = targets;
-        this.client = client;
-    }
 
     /// @param source a container of this node; null for the node itself
     /// @param to a node, a container or an address
@@ -98,7 +82,7 @@ final class PathExplainer {
             return null;
         }
         ContainerNetwork from =
-                source == null ? parts.cluster().network().common() : network(source);
+                source == null ? map.get().cluster().network().common() : network(source);
         ContainerNetwork to = network(target);
         if (from.equals(to)) {
             return null;
@@ -115,7 +99,7 @@ final class PathExplainer {
 
     /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits
     private ContainerNetwork network(IpAddress container) {
-        return parts.cluster().network().around(IpAddress.v4((int) container.low()));
+        return map.get().cluster().network().around(IpAddress.v4((int) container.low()));
     }
 
     private Explanation bad(String about, Finding finding) {
@@ -127,14 +111,14 @@ final class PathExplainer {
     }
 
     private NodeRecord own() {
-        return gossip.view().own();
+        return map.get().own();
     }
 
     /// Explains a path that does not leave this node.
     private Explanation explainLocal(@Nullable IpAddress source, @Nullable IpAddress target)
             throws IOException {
         String here = own().name();
-        if (target != null && localChecks.find(target) == null && !localChecks.isHost(target)) {
+        if (target != null && map.get().container(target) == null && !localChecks.isHost(target)) {
             return bad("container", Diagnosis.missing(here, target.toString()));
         }
         Assessment assessment = health.assessWith(null);
@@ -164,14 +148,14 @@ final class PathExplainer {
     private Explanation explainRemote(
             @Nullable IpAddress source, Member peer, @Nullable IpAddress target)
             throws IOException {
-        int mtu = parts.reconciler().selectedPaths().mtu(peer.id());
+        int mtu = map.get().mtu(peer.id());
         // IPv6 has at least 1280 bytes, whatever the path takes.
         int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
         AsyncResult<Boolean> large = client.async(() -> client.echoes(peer, size, REQUEST_TIMEOUT));
         AsyncResult<Boolean> container =
                 client.async(() -> target == null || reaches(source, target));
         PeerEvidence evidence = tester.test(health.silentPeer(peer), target);
-        AsyncResult.await(parts.host(), List.of(large, container), REQUEST_TIMEOUT);
+        AsyncResult.await(host, List.of(large, container), REQUEST_TIMEOUT);
         boolean reached = isTrue(container);
         if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
             // This node itself cannot reach an isolated network. Otherwise try again: an agent may
@@ -193,14 +177,15 @@ final class PathExplainer {
                                         CheckResult.findingsOf(assessment.local()).stream(),
                                         assessment.tolerated().stream())
                                 .toList());
-        PeerStatus status = status(peer);
+        PeerSummary summary = report.peer(peer);
         Diagnosis.Path path =
                 new Diagnosis.Path(
-                        status == null ? "none" : status.path(),
+                        summary.path(),
+                        summary.pathText(map.get()),
                         mtu,
                         passesLarge,
                         reached,
-                        details(peer, status));
+                        details(peer, summary));
         return new Diagnosis(
                         side, evidence, assessment, target == null ? null : target.toString(), path)
                 .explain();
@@ -215,36 +200,33 @@ final class PathExplainer {
 
     /// Only packets from the source container itself pass this host's forwarding rules.
     private boolean reaches(@Nullable IpAddress source, IpAddress target) {
-        Container from = source == null ? null : localChecks.find(source);
+        Container from = source == null ? null : map.get().container(source);
         return from == null
                 ? reaches(target)
-                : parts.host().testInside(from.namespacePath(), () -> reaches(target));
+                : host.testInside(from.namespacePath(), () -> reaches(target));
     }
 
     private boolean reaches(IpAddress container) {
         // Connection tracking takes all pings of one agent for one exchange, and so do the counters
         // of what is forwarded.
-        parts.host().sendNewFlow(container);
-        return parts.host().isAnswering(container, PING_TIMEOUT);
+        host.sendNewFlow(container);
+        return host.isAnswering(container, PING_TIMEOUT);
     }
 
     private static boolean isTrue(AsyncResult<Boolean> task) {
         return Boolean.TRUE.equals(task.value());
     }
 
-    private List<Step> details(Member peer, @Nullable PeerStatus status) {
+    private List<Step> details(Member peer, PeerSummary summary) {
         String here = own().name();
         String there = peer.record().name();
-        Long age = status == null ? null : status.lastHandshakeSeconds();
+        Long age = summary.handshakeSeconds(host.instant());
         return List.of(
                 new Step(
                         here,
                         "member",
                         peer.state() == MemberState.ALIVE ? Step.State.GOOD : Step.State.UNKNOWN,
-                        "gossip lists "
-                                + there
-                                + " as "
-                                + peer.state().name().toLowerCase(Locale.ROOT)),
+                        "gossip lists " + there + " as " + summary.state()),
                 answering(here, peer),
                 age == null
                         ? Step.unknown(here, "handshake", "no session with " + there)
@@ -256,7 +238,7 @@ final class PathExplainer {
 
     /// Where the peer was asked, and what came of it.
     private Step answering(String here, Member peer) {
-        PathSnapshot.Path path = parts.reconciler().paths().paths().get(peer.id());
+        PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
         return answering.isEmpty()
                 ? Step.unknown(
@@ -267,14 +249,5 @@ final class PathExplainer {
                         answering.stream()
                                 .map(Endpoint::toString)
                                 .collect(Collectors.joining(", ", "answers came from ", "")));
-    }
-
-    /// The peer as `warren peers` shows it.
-    @Nullable PeerStatus status(Member peer) {
-        String id = peer.id().toString();
-        return parts.peers().get().stream()
-                .filter(it -> it.id().equals(id))
-                .findFirst()
-                .orElse(null);
     }
 }

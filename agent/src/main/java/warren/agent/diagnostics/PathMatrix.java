@@ -4,11 +4,11 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -22,18 +22,13 @@ import warren.control.RefusedException;
 
 /// Collects rows of the connectivity matrix on demand. Nodes report what they already know, and
 /// probe nothing. Thread-safe.
-final class PathMatrix {
+record PathMatrix(
+        LiveMap map,
+        GossipLoop gossip,
+        StatusReport report,
+        DiagnosticClient client,
+        Health health) {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
-
-    private final Diagnostics.Parts parts;
-    private final DiagnosticClient client;
-    private final Health health;
-
-    PathMatrix(Diagnostics.Parts parts, DiagnosticClient client, Health health) {
-        this.parts = parts;
-        this.client = client;
-        this.health = health;
-    }
 
     List<MatrixRow> collect(MatrixRequest request) throws IOException {
         if (Math.max(request.rows().size(), request.columns().size()) > MatrixRequest.MAX_NODES) {
@@ -43,8 +38,8 @@ final class PathMatrix {
                             "request it in parts"));
         }
         List<Member> members =
-                parts.gossip().view().members().stream()
-                        .filter(each -> each.state().isListed() && each.state() != MemberState.DEAD)
+                map.get().peers().stream()
+                        .filter(each -> each.state() != MemberState.DEAD)
                         .filter(each -> request.rows().contains(each.id().toString()))
                         .toList();
         MemberQuestion message =
@@ -74,25 +69,26 @@ final class PathMatrix {
     }
 
     private MatrixRow localRow(List<String> columns) throws IOException {
-        Set<String> silent =
-                health.silentPeers().stream().map(NodeId::toString).collect(Collectors.toSet());
-        Map<String, Long> micros = new HashMap<>();
-        parts.gossip().latencies().forEach((id, nanos) -> micros.put(id.toString(), nanos / 1000));
-        List<MatrixRow.Cell> cells =
-                parts.recentPeers().get().stream()
-                        .filter(peer -> columns.contains(peer.id()))
-                        .map(
-                                peer ->
-                                        new MatrixRow.Cell(
-                                                peer.id(),
-                                                peer.path(),
-                                                silent.contains(peer.id()),
-                                                micros.get(peer.id())))
-                        .toList();
+        Set<NodeId> silent = Set.copyOf(health.silentPeers());
+        Map<NodeId, Long> latencies = gossip.latencies();
+        List<MatrixRow.Cell> cells = new ArrayList<>();
+        for (PeerSummary peer : report.recentPeers()) {
+            NodeId id = peer.member().id();
+            if (columns.contains(id.toString())) {
+                Long nanos = latencies.get(id);
+                Long micros = nanos == null ? null : (Long) (nanos / 1000);
+                cells.add(
+                        new MatrixRow.Cell(
+                                id.toString(),
+                                peer.pathText(map.get()),
+                                silent.contains(id),
+                                micros));
+            }
+        }
         return new MatrixRow(localId(), cells, health.assessWith(null).findings());
     }
 
     private String localId() {
-        return parts.gossip().view().own().id().toString();
+        return map.get().own().id().toString();
     }
 }

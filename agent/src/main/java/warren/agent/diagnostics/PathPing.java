@@ -6,62 +6,43 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.reconcile.Reconciler;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
 import warren.cluster.node.Member;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
-import warren.control.PeerStatus;
 import warren.control.PingReport;
 import warren.net.IpAddress;
 
 /// Measures the delay of the path to a node and, if a member relays, of both its parts.
 /// Thread-safe.
-final class PathPing {
+record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient client) {
     private static final int PINGS = 5;
 
     /// After this many lost ones in all, nothing more is sent.
     private static final int LOST = 2;
 
-    private static final String RELAYED = "relayed by ";
-
-    private final Host host;
-    private final Reconciler reconciler;
-    private final DiagnosticClient client;
-    private final PathExplainer explainer;
-
-    PathPing(Host host, Reconciler reconciler, DiagnosticClient client, PathExplainer explainer) {
-        this.host = host;
-        this.reconciler = reconciler;
-        this.client = client;
-        this.explainer = explainer;
-    }
-
     /// @param own this node's name
     /// @param container an address on the peer; null for the peer itself
     PingReport ping(String own, Member peer, @Nullable IpAddress container) throws IOException {
-        PeerStatus status = explainer.status(peer);
-        String path = status == null ? "none" : status.path();
+        PeerSummary summary = report.peer(peer);
+        NetworkMap now = map.get();
         String name = peer.record().name();
         List<PingReport.Hop> hops = new ArrayList<>();
         hops.add(
                 container == null
                         ? hop(own, name, peer.address())
                         : hop(own, container.toString(), container));
-        if (path.startsWith(RELAYED)) {
-            String relay = path.substring(RELAYED.length());
-            Member by = client.find(member -> member.record().name().equals(relay));
-            if (by != null) {
-                hops.add(hop(own, relay, by.address()));
-                hops.addAll(behind(by, peer));
-            }
+        Member relay =
+                summary.path() instanceof SelectedPath.Relayed path ? now.member(path.by()) : null;
+        if (relay != null) {
+            hops.add(hop(own, relay.record().name(), relay.address()));
+            hops.addAll(behind(relay, peer));
         }
         return new PingReport(
-                name,
-                path,
-                status == null ? null : status.endpoint(),
-                reconciler.selectedPaths().mtu(peer.id()),
-                hops);
+                name, summary.pathText(now), summary.endpoint(), now.mtu(peer.id()), hops);
     }
 
     private List<PingReport.Hop> behind(Member relay, Member peer) throws IOException {

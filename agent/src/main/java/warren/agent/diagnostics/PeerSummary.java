@@ -1,12 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.ByteCounts;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
+import warren.agent.peer.Contact;
+import warren.cluster.node.Member;
 
-/// The part of [warren.control.PeerStatus] that metrics and the matrix need, which is much cheaper
-/// to build.
+/// One peer and the path that carries its traffic now. Immutable.
 ///
-/// @param bytes null while the tunnel does not list the peer: zeros would look like a counter reset
-public record PeerSummary(
-        String name, String id, String state, String path, @Nullable ByteCounts bytes) {}
+/// @param path null if none does
+public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath path) {
+    static PeerSummary of(NetworkMap map, Member member, Contact contact, Instant now) {
+        SelectedPath selected =
+                Objects.requireNonNullElse(
+                        map.path(member.id()), new SelectedPath.Direct(List.of(), map.mtu()));
+        boolean works = selected instanceof SelectedPath.Vxlan || contact.hasSession(now);
+        return new PeerSummary(member, contact, works ? selected : null);
+    }
+
+    public String name() {
+        return member.record().name();
+    }
+
+    public String state() {
+        return member.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    /// The label of the path in metrics.
+    public String pathKind() {
+        return switch (path) {
+            case null -> "none";
+            case SelectedPath.Direct _ -> "direct";
+            case SelectedPath.Relayed _ -> "relayed";
+            case SelectedPath.Vxlan _ -> "vxlan";
+        };
+    }
+
+    /// The path as `warren peers` shows it.
+    String pathText(NetworkMap map) {
+        return path instanceof SelectedPath.Relayed relayed
+                ? "relayed by " + map.name(relayed.by())
+                : pathKind();
+    }
+
+    @Nullable String endpoint() {
+        return contact.state() == null ? null : Objects.toString(contact.state().endpoint(), null);
+    }
+
+    @Nullable Long handshakeSeconds(Instant now) {
+        Instant last = contact.lastHandshake();
+        return last == null ? null : (Long) Math.max(0, Duration.between(last, now).toSeconds());
+    }
+}

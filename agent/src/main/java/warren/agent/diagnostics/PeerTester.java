@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.PeerEvidence.Fact;
@@ -20,12 +20,15 @@ import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
 import warren.agent.member.Rejoiner;
 import warren.agent.member.SharedAddresses;
-import warren.agent.path.PublicAddresses;
+import warren.agent.peer.Contact;
+import warren.agent.peer.PathLoop;
+import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.ProblemCode;
-import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
@@ -39,10 +42,16 @@ import warren.control.PathSide;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
-import warren.net.PeerState;
 
 /// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
-final class PeerTester {
+record PeerTester(
+        Host host,
+        LiveMap map,
+        GossipLoop gossip,
+        PathLoop paths,
+        Rejoiner rejoiner,
+        DiagnosticClient client,
+        int tunnelPort) {
     /// A peer that answers within this time is spared the other tests.
     private static final Duration QUICK = Duration.ofMillis(200);
 
@@ -57,20 +66,10 @@ final class PeerTester {
 
     private static final int SHORT_ID = 8;
 
-    private final Diagnostics.Parts parts;
-    private final Host host;
-    private final DiagnosticClient client;
-
-    PeerTester(Diagnostics.Parts parts, DiagnosticClient client) {
-        this.parts = parts;
-        this.host = parts.host();
-        this.client = client;
-    }
-
     List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
         List<AsyncResult<PeerEvidence>> all =
                 silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
-        AsyncResult.await(host, all, Duration.ofSeconds(12)); // covers two calls to a stalled loop
+        AsyncResult.await(host, all, Duration.ofSeconds(12));
         return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
@@ -88,15 +87,14 @@ final class PeerTester {
         AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
         running.add(direct);
         AsyncResult<PathSide> forwarded = new AsyncResult<>();
-        SharedAddresses shared = new SharedAddresses(parts.gossip().view(), peer);
+        SharedAddresses shared = new SharedAddresses(map.get().view(), peer);
         Set<String> unresolved = new ConcurrentSkipListSet<>();
-        BooleanSupplier probe = null;
+        Supplier<@Nullable Boolean> probe = () -> null;
         Finding route = null;
         Finding detour = null;
-        Finding secrets = null;
+        addKnownFacts(silentPeer, facts);
         try (Kernel kernel = host.openKernel()) {
-            addKnownFacts(silentPeer, facts);
-            secrets = parts.rejoiner().explain(peer.id());
+
             if (!facts.contains(Fact.AGENT_REPLY)) {
                 running.add(
                         client.async(
@@ -105,7 +103,7 @@ final class PeerTester {
                                                 && facts.add(Fact.PING_REPLY)));
                 forwarded = client.async(() -> askThroughOthers(peer));
                 running.add(forwarded);
-                probe = parts.prober().test(peer.id());
+                probe = paths.test(peer.id());
                 Snapshot snapshot = kernel.snapshot();
                 route = route(kernel, snapshot, peer);
                 detour = detour(kernel, snapshot, peer);
@@ -124,11 +122,12 @@ final class PeerTester {
                 }
             }
         } catch (IOException _) {
-            // Fewer facts leave the cause unknown. A local check reports a stalled loop.
+            // Fewer facts leave the cause unknown.
         }
         AsyncResult.await(host, running, PathExplainer.REQUEST_TIMEOUT.plus(QUICK));
-        if (probe != null) {
-            facts.add(probe.getAsBoolean() ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
+        Boolean replied = probe.get();
+        if (replied != null) {
+            facts.add(replied ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
         }
         if (route == null
                 && forwarded.value() == null
@@ -145,7 +144,7 @@ final class PeerTester {
                 peer.record().content().endpoints().stream()
                         .mapToInt(HostPort::port)
                         .findFirst()
-                        .orElse(parts.config().tunnelPort());
+                        .orElse(tunnelPort);
         return new PeerEvidence(
                 silentPeer,
                 host.instant(),
@@ -153,7 +152,7 @@ final class PeerTester {
                 port,
                 facts,
                 route,
-                secrets,
+                rejoiner.explain(peer.id()),
                 List.copyOf(unresolved),
                 shared.successor(),
                 side == null ? forwarded.value() : side);
@@ -180,7 +179,7 @@ final class PeerTester {
     private MemberQuestion sideRequest(@Nullable IpAddress target) {
         return MemberQuestion.about(
                 MemberQuestion.Ask.SIDE,
-                parts.gossip().view().own().id().toString(),
+                map.get().view().own().id().toString(),
                 target == null ? null : target.toString());
     }
 
@@ -194,25 +193,24 @@ final class PeerTester {
 
     private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {
         NodeRecord peer = silentPeer.member().record();
-        PeerWatch.Contact contact = parts.reconciler().contacts().get(peer.id());
-        if (contact != null
-                && contact.rxBytes() > 0
+        Contact contact = paths.contact(peer.id());
+        if (contact.hasReceived()
                 && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))
                 && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL))) {
             facts.add(Fact.STILL_SENDING);
         }
-        if (contact != null && PeerState.isFresh(contact.lastHandshake(), host.instant())) {
+        if (contact.hasSession(host.instant())) {
             facts.add(Fact.SESSION);
         }
         // A node behind NAT advertises a private address first, and then the NAT's.
-        if (parts.reconciler().paths().nat() != null
+        if (map.get().paths().nat() != null
                 && peer.content().endpoints().stream()
                         .limit(1)
                         .noneMatch(PublicAddresses::isPublic)) {
             facts.add(Fact.BOTH_BEHIND_NAT);
         }
         if (Collections.disjoint(
-                parts.gossip().keyring().epochs().stream().map(Epoch::tag).toList(),
+                gossip.keyring().epochs().stream().map(Epoch::tag).toList(),
                 peer.content().epochs())) {
             facts.add(Fact.NO_COMMON_SECRET);
         }
@@ -225,7 +223,7 @@ final class PeerTester {
                         kernel,
                         peer.record().name(),
                         peer.record().content().endpoints(),
-                        parts.reconciler().selectedPaths().all().get(peer.id()));
+                        map.get().path(peer.id()));
         return underlay != null
                 ? underlay
                 : LocalChecks.route(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
@@ -292,7 +290,7 @@ final class PeerTester {
     }
 
     private String handle(Member peer) {
-        MembersView view = parts.gossip().view();
+        MembersView view = map.get().view();
         String name = peer.record().name();
         boolean shared =
                 view.own().name().equals(name)

@@ -4,163 +4,104 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import warren.agent.container.Container;
 import warren.agent.host.Host;
-import warren.agent.kernel.ByteCounts;
+import warren.agent.host.Loop;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
-import warren.agent.member.Ownership;
 import warren.agent.member.SecretRotator;
-import warren.agent.problem.ProblemCode;
-import warren.agent.reconcile.Reconciler;
-import warren.agent.store.SavedNode;
-import warren.agent.tunnel.PeerWatch;
-import warren.cluster.gossip.Unreadable;
+import warren.agent.peer.Contact;
+import warren.agent.peer.PathLoop;
+import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.node.RecordBudget;
 import warren.control.ContainerStatus;
-import warren.control.Finding;
 import warren.control.KeyStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
-import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
-import warren.net.DeviceState;
-import warren.net.IpPrefix;
 import warren.net.PeerState;
 
-/// Reports the state of the loops in the records of the API. Immutable, thread-safe.
-public final class StatusReport {
+/// Reports the map and the tunnel's counters in the records of the API. Thread-safe.
+///
+/// @param refresh updates the contacts of `paths`, and waits for the reconcile loop to do so
+public record StatusReport(
+        Host host,
+        LiveMap map,
+        GossipLoop gossip,
+        PathLoop paths,
+        SecretRotator secretRotator,
+        Loop.Task refresh) {
     private static final Logger LOG = System.getLogger(StatusReport.class.getName());
 
     /// How long `warren peers` still shows a node that left, so that operators can check that it
     /// did.
     private static final long LEFT_SHOWN_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-    private final Host host;
-    private final SavedNode node;
-    private final GossipLoop gossip;
-    private final Reconciler reconciler;
-    private final SecretRotator secretRotator;
-
-    public StatusReport(
-            Host host,
-            SavedNode node,
-            GossipLoop gossip,
-            Reconciler reconciler,
-            SecretRotator secretRotator) {
-        this.host = host;
-        this.node = node;
-        this.gossip = gossip;
-        this.reconciler = reconciler;
-        this.secretRotator = secretRotator;
-    }
-
     public Membership membership() {
-        NodeRecord own = gossip.view().own();
+        ClusterDescriptor cluster = map.get().cluster();
+        NodeRecord own = map.get().own();
         return new Membership(
-                node.cluster().id().toString(),
-                node.cluster().network().toString(),
+                cluster.id().toString(),
+                cluster.network().toString(),
                 own.name(),
                 own.id().toString(),
-                address(own));
+                NodeAddress.of(cluster.id(), own.id()).toString());
     }
 
-    public Status status(List<Finding> problems, PeerCount peers, KeyStatus key) {
-        Ownership ownership = Ownership.of(node.cluster(), gossip.view());
-        NodeRecord own = gossip.view().own();
-        NodeContent content = own.content();
+    public Status status(Assessment health, KeyStatus key) {
+        NetworkMap now = map.get();
+        NodeRecord own = now.own();
+        Membership self = membership();
+        NodeStatus node =
+                new NodeStatus(
+                        self.name(),
+                        self.id(),
+                        self.address(),
+                        own.content().wireguardKey().toBase64(),
+                        host.tunnel().kind(),
+                        texts(now.blocks(own)),
+                        texts(own.content().endpoints()),
+                        NodeRecord.currentVersion(),
+                        VersionReport.capabilities(own));
+        List<ContainerStatus> containers =
+                now.local().containers().stream()
+                        .sorted(Comparator.comparing(Container::title))
+                        .map(it -> new ContainerStatus(it.title(), it.address().toString()))
+                        .toList();
+        List<String> unencrypted =
+                now.view().members().stream()
+                        .map(Member::id)
+                        .filter(now::usesVxlan)
+                        .map(now::name)
+                        .toList();
         return new Status(
                         Status.State.JOINED,
-                        node.cluster().id().toString(),
-                        node.cluster().network().toString(),
-                        new NodeStatus(
-                                own.name(),
-                                own.id().toString(),
-                                address(own),
-                                content.wireguardKey().toBase64(),
-                                host.tunnel().kind(),
-                                texts(ownership.blocks(own)),
-                                content.endpoints().stream().map(Object::toString).toList(),
-                                NodeRecord.currentVersion(),
-                                VersionReport.capabilities(own)),
-                        containers(),
+                        self.cluster(),
+                        self.network(),
+                        node,
+                        containers,
                         List.of(),
                         secret(),
-                        peers,
-                        unencrypted(),
-                        VersionReport.count(ownership.others()),
+                        health.count(),
+                        unencrypted,
+                        VersionReport.count(now.peers()),
                         key)
-                .withFindings(problems);
-    }
-
-    /// Input that this node cannot read, and content that its own record has no room for.
-    public List<Finding> formatProblems() {
-        List<Finding> problems =
-                new ArrayList<>(VersionReport.problems(unreadable(), gossip.view()));
-        List<String> omitted = gossip.omissions();
-        if (!omitted.isEmpty()) {
-            problems.add(
-                    ProblemCode.RECORD_FULL.of(
-                            "this node's record is full, so peers do not learn its "
-                                    + String.join(", ", omitted),
-                            RecordBudget.REMEDY));
-        }
-        return problems;
-    }
-
-    private List<Unreadable> unreadable() {
-        try {
-            return gossip.unreadable();
-        } catch (IOException _) { // `status` reports a stalled gossip loop separately
-            return List.of();
-        }
-    }
-
-    /// @param blocked peers on trusted subnets that VXLAN does not reach
-    public List<Finding> vxlanBlocked(Set<NodeId> blocked) {
-        String names =
-                gossip.view().members().stream()
-                        .filter(member -> member.state() == MemberState.ALIVE)
-                        .filter(member -> blocked.contains(member.id()))
-                        .map(member -> member.record().name())
-                        .sorted()
-                        .collect(Collectors.joining(", "));
-        return names.isEmpty()
-                ? List.of()
-                : List.of(
-                        ProblemCode.VXLAN_BLOCKED.of(
-                                "UDP 4789 to "
-                                        + names
-                                        + " is blocked, so traffic uses WireGuard although the LAN is trusted",
-                                "open the port there"));
-    }
-
-    private List<String> unencrypted() {
-        return gossip.view().members().stream()
-                .filter(member -> reconciler.selectedPaths().isUnencrypted(member.id()))
-                .map(member -> member.record().name())
-                .toList();
+                .withFindings(health.findings());
     }
 
     /// The number of the newest secret, and which nodes have it as far as this node knows.
@@ -168,15 +109,14 @@ public final class StatusReport {
         Keyring keyring = gossip.keyring();
         int tag = keyring.newest().tag();
         List<SecretStatus.Waiting> waiting = new ArrayList<>();
-        int alive = 0;
-        for (Member member : gossip.view().members()) {
-            boolean has = member.record().content().epochs().contains(tag);
-            boolean there = member.state() == MemberState.ALIVE;
-            alive += there ? 1 : 0;
-            if (!has && member.state().isListed()) {
+        int aliveCount = 1;
+        for (Member peer : map.get().peers()) {
+            boolean alive = peer.state() == MemberState.ALIVE;
+            aliveCount += alive ? 1 : 0;
+            if (!peer.record().content().epochs().contains(tag)) {
                 waiting.add(
                         new SecretStatus.Waiting(
-                                member.record().name(), member.id().toString(), there));
+                                peer.record().name(), peer.id().toString(), alive));
             }
         }
         List<NodeRef> evicted =
@@ -184,160 +124,77 @@ public final class StatusReport {
                         .map(each -> new NodeRef(each.name(), each.evicted().toString()))
                         .distinct()
                         .toList();
-        return new SecretStatus(keyring.newest().number(), alive + 1, waiting, evicted)
+        return new SecretStatus(keyring.newest().number(), aliveCount, waiting, evicted)
                 .withSchedule(secretRotator.status());
     }
 
-    private List<ContainerStatus> containers() {
-        return reconciler.attached().stream()
-                .sorted(Comparator.comparing(Container::title))
-                .map(StatusReport::container)
-                .toList();
-    }
-
-    private static ContainerStatus container(Container container) {
-        return new ContainerStatus(container.title(), container.address().toString());
-    }
-
-    /// The other nodes as `warren peers` shows them.
+    /// The other nodes as `warren peers` shows them, with current counters.
     public List<PeerStatus> peers() {
-        DeviceState device = device();
-        device.destroy();
-        // Not by key: during a rotation, the device may still have the previous one.
-        Map<IpPrefix, PeerState> byAddress = new HashMap<>();
-        for (PeerState peer : device.peers()) {
-            peer.allowedIps().forEach(allowed -> byAddress.put(allowed, peer));
-        }
-
-        Ownership ownership = Ownership.of(node.cluster(), gossip.view());
-        Instant now = host.instant();
-        List<Unreadable> unreadable = unreadable();
-        Map<NodeId, String> names = names();
-        return gossip.view().members().stream()
-                .filter(member -> isShown(member, host.nanoTime()))
-                .map(
-                        member ->
-                                peer(
-                                        member,
-                                        byAddress.get(IpPrefix.of(member.address())),
-                                        names,
-                                        ownership,
-                                        unreadable,
-                                        now))
-                .toList();
+        return summaries(currentContacts()).stream().map(this::status).toList();
     }
 
-    /// The same peers with counters up to five seconds old, without waiting for the tunnel.
+    /// The same peers with counters up to five seconds old. Waits for no loop.
     public List<PeerSummary> recentPeers() {
-        Map<NodeId, PeerState> recent = reconciler.recentPeers();
-        Map<NodeId, String> names = names();
-        Instant now = host.instant();
-        long nowNanos = host.nanoTime();
-        List<PeerSummary> peers = new ArrayList<>();
-        for (Member member : gossip.view().members()) {
-            PeerState state = recent.get(member.id());
-            if (isShown(member, nowNanos)) {
-                boolean session =
-                        state != null && PeerState.isFresh(lastHandshake(member.id(), state), now);
-                peers.add(
-                        new PeerSummary(
-                                member.record().name(),
-                                member.id().toString(),
-                                member.state().name().toLowerCase(Locale.ROOT),
-                                path(member.id(), session, names),
-                                state == null
-                                        ? null
-                                        : new ByteCounts(state.rxBytes(), state.txBytes())));
-            }
-        }
-        return peers;
+        return summaries(paths::contact);
     }
 
-    private Map<NodeId, String> names() {
-        Map<NodeId, String> names = new HashMap<>();
-        gossip.view().members().forEach(each -> names.put(each.id(), each.record().name()));
-        return names;
+    /// One peer, with current counters.
+    PeerSummary peer(Member member) {
+        Contact contact = currentContacts().apply(member.id());
+        return PeerSummary.of(map.get(), member, contact, host.instant());
     }
 
-    /// The state of the tunnel's device; without peers if the tunnel does not run.
-    private DeviceState device() {
+    private Function<NodeId, Contact> currentContacts() {
         try {
-            return reconciler.device();
+            refresh.run();
+            return paths::contact;
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "tunnel does not answer reason={0}", e.getMessage());
-            return new DeviceState(null, 0, 0, List.of());
+            return _ -> Contact.NONE;
         }
     }
 
-    static boolean isShown(Member member, long nowNanos) {
-        return member.state().isListed()
-                || (member.state() == MemberState.LEFT
-                        && nowNanos - member.stateSinceNanos() < LEFT_SHOWN_NANOS);
+    private List<PeerSummary> summaries(Function<NodeId, Contact> contacts) {
+        NetworkMap now = map.get();
+        Instant time = host.instant();
+        return now.view().members().stream()
+                .filter(this::isShown)
+                .map(it -> PeerSummary.of(now, it, contacts.apply(it.id()), time))
+                .toList();
     }
 
-    private PeerStatus peer(
-            Member member,
-            @Nullable PeerState state,
-            Map<NodeId, String> names,
-            Ownership ownership,
-            List<Unreadable> unreadable,
-            Instant now) {
-        NodeRecord record = member.record();
-        Instant handshake = state == null ? null : lastHandshake(member.id(), state);
-        Long age = age(handshake, now);
-        boolean direct = PeerState.isFresh(handshake, now);
+    private boolean isShown(Member member) {
+        return member.state().isListed()
+                || (member.state() == MemberState.LEFT
+                        && host.nanoTime() - member.stateSinceNanos() < LEFT_SHOWN_NANOS);
+    }
+
+    private PeerStatus status(PeerSummary peer) {
+        NetworkMap now = map.get();
+        NodeRecord record = peer.member().record();
+        PeerState state = peer.contact().state();
         return new PeerStatus(
                 record.name(),
                 record.id().toString(),
-                address(record),
+                peer.member().address().toString(),
                 record.content().wireguardKey().toBase64(),
-                member.state().name().toLowerCase(Locale.ROOT),
-                path(record.id(), direct, names),
-                state == null || state.endpoint() == null ? null : state.endpoint().toString(),
-                age,
+                peer.state(),
+                peer.pathText(now),
+                peer.endpoint(),
+                peer.handshakeSeconds(host.instant()),
                 state == null ? 0 : state.rxBytes(),
                 state == null ? 0 : state.txBytes(),
-                reconciler.selectedPaths().mtu(record.id()),
-                texts(ownership.blocks(record)),
+                now.mtu(record.id()),
+                texts(now.blocks(record)),
                 record.version(),
                 VersionReport.capabilities(record),
-                unreadable.stream()
+                gossip.status().unreadable().stream()
                         .filter(input -> input.sender().equals(record.id()))
-                        .map(input -> VersionReport.describe(input, gossip.view()).line())
+                        .map(input -> VersionReport.describe(input, now).line())
                         .toList());
     }
 
-    private @Nullable Instant lastHandshake(NodeId id, PeerState state) {
-        PeerWatch.Contact contact = reconciler.contacts().get(id);
-        return state.lastHandshake() != null || contact == null
-                ? state.lastHandshake()
-                : contact.lastHandshake();
-    }
-
-    private String path(NodeId peer, boolean session, Map<NodeId, String> names) {
-        if (reconciler.selectedPaths().isUnencrypted(peer)) {
-            return "vxlan";
-        }
-        if (!session) {
-            return "none";
-        }
-        NodeId relay = reconciler.selectedPaths().relay(peer);
-        return relay == null
-                ? "direct"
-                : "relayed by " + names.getOrDefault(relay, relay.toString());
-    }
-
-    private static @Nullable Long age(@Nullable Instant handshake, Instant now) {
-        return handshake == null
-                ? null
-                : (Long) Math.max(0, Duration.between(handshake, now).toSeconds());
-    }
-
-    private String address(NodeRecord record) {
-        return NodeAddress.of(node.cluster().id(), record.id()).toString();
-    }
-
-    private static List<String> texts(List<IpPrefix> prefixes) {
-        return prefixes.stream().map(IpPrefix::toString).toList();
+    private static List<String> texts(List<?> values) {
+        return values.stream().map(Object::toString).toList();
     }
 }

@@ -3,6 +3,7 @@ package warren.agent.diagnostics;
 
 import java.util.List;
 import java.util.Map;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.control.PathSide;
@@ -51,10 +52,11 @@ public final class Steps {
                 finding);
     }
 
-    /// A bad step's text is its cause, a semicolon and its remedy.
-    public static Finding finding(ProblemCode code, Step step) {
-        String[] parts = step.text().split("; ", 2);
-        return code.of(parts[0], parts.length == 2 ? parts[1] : "check `journalctl -u warren`");
+    static List<Step> of(String node, CheckResult check) {
+        Step.State state = check.conclusive() ? Step.State.GOOD : Step.State.UNKNOWN;
+        return check.findings().isEmpty()
+                ? List.of(new Step(node, check.about(), state, check.summary()))
+                : check.findings().stream().map(each -> of(node, check.about(), each)).toList();
     }
 
     public static List<Finding> findings(PathSide side) {
@@ -63,11 +65,18 @@ public final class Steps {
                         .filter(Step::isBad)
                         .map(
                                 step ->
-                                        finding(
-                                                SUBJECTS.getOrDefault(
-                                                        step.about(), ProblemCode.RECONCILE_FAILED),
-                                                step))
+                                        SUBJECTS.getOrDefault(
+                                                        step.about(), ProblemCode.RECONCILE_FAILED)
+                                                .parse(step.text()))
                         .toList()
                 : side.findings();
+    }
+
+    /// @param code of the finding if the step is a bad one
+    static CheckResult result(Step step, ProblemCode code) {
+        return step.isBad()
+                ? CheckResult.failed(step.about(), code, step.text())
+                : new CheckResult(
+                        step.about(), step.text(), step.state() == Step.State.GOOD, List.of());
     }
 }

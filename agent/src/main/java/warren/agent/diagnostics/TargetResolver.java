@@ -5,23 +5,26 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
-import warren.agent.member.Ownership;
-import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
-import warren.net.IpPrefix;
 
 /// Finds what a user means by the name of a node or a container, or by an address. Thread-safe.
-final class TargetResolver {
+///
+/// @param containers returns the addresses of the containers with a name, on any node
+record TargetResolver(
+        LiveMap map, GossipLoop gossip, Function<String, List<IpAddress>> containers) {
     /// IPv6 with an IPv4 address at its end. Members may ask for texts of any length.
     private static final int LONGEST_ADDRESS = 45;
 
@@ -31,20 +34,6 @@ final class TargetResolver {
     /// @param address of a container there; null for the node itself
     record Target(@Nullable Member node, @Nullable IpAddress address) {
         static final Target LOCAL_NODE = new Target(null, null);
-    }
-
-    private final ClusterDescriptor cluster;
-    private final GossipLoop gossip;
-    private final Function<String, List<IpAddress>> containers;
-
-    /// @param containers returns the addresses of the containers with a name, on any node
-    TargetResolver(
-            ClusterDescriptor cluster,
-            GossipLoop gossip,
-            Function<String, List<IpAddress>> containers) {
-        this.cluster = cluster;
-        this.gossip = gossip;
-        this.containers = containers;
     }
 
     /// @throws RefusedException saying what is wrong with the name or the address
@@ -134,7 +123,7 @@ final class TargetResolver {
     private static RefusedException notFound(String wanted) {
         return new RefusedException(
                 new Problem(
-                        "no node and no container is called " + wanted,
+                        "no node or container named  " + wanted,
                         "run `warren peers` to list nodes, or specify a container by its"
                                 + " address"));
     }
@@ -149,32 +138,24 @@ final class TargetResolver {
                 return new Target(member, null);
             }
         }
-        return new Target(owner(address, view), address);
+        return new Target(owner(address), address);
     }
 
     /// Whether an address is the node's inside the tunnel, or one where it is reached outside.
     private boolean isNode(NodeRecord record, IpAddress address) {
-        return NodeAddress.of(cluster.id(), record.id()).equals(address)
+        return NodeAddress.of(map.get().cluster().id(), record.id()).equals(address)
                 || record.content().endpoints().stream()
                         .filter(HostPort::isLiteral)
                         .anyMatch(each -> each.address().equals(address));
     }
 
     /// The node that owns a container's address; null if it is this one.
-    private @Nullable Member owner(IpAddress address, MembersView view) throws RefusedException {
-        Ownership ownership = Ownership.of(cluster, view);
-        int longest = longest(ownership.overlayPrefixes(view.own()), address);
-        Member owner = null;
-        for (Member member : ownership.peers()) {
-            int length = longest(ownership.overlayPrefixes(member.record()), address);
-            if (length > longest) {
-                longest = length;
-                owner = member;
-            }
-        }
-        if (longest < 0) {
+    private @Nullable Member owner(IpAddress address) throws RefusedException {
+        NetworkMap now = map.get();
+        NodeId owner = now.owner(address);
+        if (owner == null) {
             boolean inside =
-                    NodeAddress.inside(cluster).stream().anyMatch(it -> it.contains(address));
+                    NodeAddress.inside(now.cluster()).stream().anyMatch(it -> it.contains(address));
             throw new RefusedException(
                     new Problem(
                             inside
@@ -182,14 +163,6 @@ final class TargetResolver {
                                     : address + " is neither an overlay address nor a node address",
                             "run `warren addresses` to list address owners"));
         }
-        return owner;
-    }
-
-    private static int longest(List<IpPrefix> prefixes, IpAddress address) {
-        return prefixes.stream()
-                .filter(prefix -> prefix.contains(address))
-                .mapToInt(IpPrefix::length)
-                .max()
-                .orElse(-1);
+        return now.member(owner);
     }
 }

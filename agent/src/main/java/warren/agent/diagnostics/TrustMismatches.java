@@ -5,8 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SharedSubnets;
 import warren.agent.member.MembersView;
-import warren.agent.path.SharedSubnets;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -32,6 +37,30 @@ public final class TrustMismatches {
 
     private static boolean isOn(IpPrefix subnet, NodeContent node) {
         return SharedSubnets.addresses(node.endpoints()).stream().anyMatch(subnet::contains);
+    }
+
+    /// The peers on trusted subnets that VXLAN does not reach, unless this host's firewall is why.
+    public static @Nullable Finding vxlanBlocked(NetworkMap map, PacketFilter filter) {
+        String names =
+                map.peers().stream()
+                        .filter(
+                                peer ->
+                                        peer.state() == MemberState.ALIVE
+                                                && isBlocked(map.paths().paths().get(peer.id())))
+                        .map(peer -> peer.record().name())
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        return names.isEmpty() || ProblemCode.VXLAN_BLOCKED.isIn(filter.drops())
+                ? null
+                : ProblemCode.VXLAN_BLOCKED.of(
+                        "UDP 4789 to "
+                                + names
+                                + " is blocked, so traffic uses WireGuard although the LAN is trusted",
+                        "open the port there");
+    }
+
+    private static boolean isBlocked(PathSnapshot.@Nullable Path path) {
+        return path != null && path.vxlanBlocked();
     }
 
     /// One sentence for each two subnets that share addresses, and with them the nodes of the

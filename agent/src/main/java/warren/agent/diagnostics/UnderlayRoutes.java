@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
-import warren.agent.path.SelectedPath;
+import warren.agent.map.SelectedPath;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.control.Finding;

@@ -2,24 +2,24 @@
 package warren.agent.diagnostics;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import warren.agent.member.MembersView;
+import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.gossip.Unreadable;
 import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.VersionCount;
 
 /// Describes the releases in a cluster, and input that this release cannot read.
-final class VersionReport {
+public final class VersionReport {
     private static final int MAX_LISTED = 4;
 
     private VersionReport() {}
@@ -31,12 +31,11 @@ final class VersionReport {
                 .toList();
     }
 
-    static List<VersionCount> count(Collection<NodeRecord> records) {
+    static List<VersionCount> count(List<Member> peers) {
         Map<String, Integer> counts = new TreeMap<>();
-        records.forEach(
-                record ->
-                        counts.merge(
-                                Objects.requireNonNullElse(record.version(), ""), 1, Integer::sum));
+        for (Member peer : peers) {
+            counts.merge(Objects.requireNonNullElse(peer.record().version(), ""), 1, Integer::sum);
+        }
         return counts.entrySet().stream()
                 .map(
                         each ->
@@ -47,9 +46,9 @@ final class VersionReport {
                 .toList();
     }
 
-    static List<Finding> problems(List<Unreadable> inputs, MembersView view) {
+    public static List<Finding> problems(List<Unreadable> inputs, NetworkMap map) {
         List<Finding> problems = new ArrayList<>();
-        inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, view)));
+        inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, map)));
         if (inputs.size() > MAX_LISTED) {
             problems.add(
                     ProblemCode.VERSION_MISMATCH.of(
@@ -59,23 +58,19 @@ final class VersionReport {
         return problems;
     }
 
-    static Finding describe(Unreadable input, MembersView view) {
-        String author = name(input.author(), view);
+    static Finding describe(Unreadable input, NetworkMap map) {
+        String author = name(input.author(), map);
         String what =
                 switch (input.kind()) {
                     case DATAGRAM -> "gossip datagrams";
                     case RECORD -> "the node record of " + author;
                 };
         return ProblemCode.VERSION_MISMATCH.of(
-                "cannot read " + what + " sent by " + name(input.sender(), view),
+                "cannot read " + what + " sent by " + name(input.sender(), map),
                 "compare `warren --version` here and on " + author + ", and upgrade the older one");
     }
 
-    private static String name(NodeId id, MembersView view) {
-        return view.members().stream()
-                .filter(member -> member.id().equals(id))
-                .map(member -> member.record().name())
-                .findFirst()
-                .orElse("node " + id);
+    private static String name(NodeId id, NetworkMap map) {
+        return map.member(id) == null ? "node " + id : map.name(id);
     }
 }

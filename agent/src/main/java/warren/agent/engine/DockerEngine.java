@@ -297,11 +297,7 @@ public final class DockerEngine implements AutoCloseable {
         serving.close();
         server = null;
         now.watch.close();
-        try {
-            now.loop.stop(Duration.ofSeconds(1));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        now.loop.stop(Duration.ofSeconds(1));
         watching = null;
         Files.deleteIfExists(SOCKET);
         Files.deleteIfExists(SOCKET_DIRECTORY);

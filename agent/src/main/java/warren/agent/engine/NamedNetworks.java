@@ -157,7 +157,7 @@ public final class NamedNetworks implements NetworkApi {
     private SubnetUsage usage() throws IOException {
         long start = host.nanoTime();
         try {
-            while (!gossip.areNamesCurrent() && host.nanoTime() - start < CATCH_UP_NANOS) {
+            while (!gossip.names().isCurrent() && host.nanoTime() - start < CATCH_UP_NANOS) {
                 host.sleep(POLL_NANOS);
             }
         } catch (InterruptedException e) {
@@ -166,7 +166,12 @@ public final class NamedNetworks implements NetworkApi {
         }
         List<LocalNetwork> local = docker.localNetworks();
         return new SubnetUsage(
-                overlay, replica.table(), gossip.view(), gossip.names(), attached.get(), local);
+                overlay,
+                replica.table(),
+                gossip.view(),
+                gossip.names().all(),
+                attached.get(),
+                local);
     }
 
     private @Nullable Finding conflict(Definition network) {

@@ -3,9 +3,11 @@ package warren.agent.firewall;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
 /// What the agent asks of the host's packet filters: to guard the overlay network, and to let it
@@ -42,6 +44,17 @@ public interface PacketFilter extends AutoCloseable {
 
     /// What this host's packet filters drop although it is needed. Called on any thread.
     List<Finding> drops();
+
+    /// The [#drops], and the lack of NAT. Called on any thread.
+    default List<Finding> problems() {
+        List<Finding> found = new ArrayList<>(drops());
+        if (missing().contains(NftFeature.MASQUERADE)) {
+            found.add(
+                    ProblemCode.NAT_UNAVAILABLE.of(
+                            NftFeature.MASQUERADE.absence(), "use a kernel that has it"));
+        }
+        return found;
+    }
 
     /// Takes away all that was set.
     void remove() throws IOException;

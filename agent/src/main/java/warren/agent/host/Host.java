@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Attacher;
 import warren.agent.dns.DnsHandler;
@@ -22,6 +23,7 @@ import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
 import warren.control.Finding;
+import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
 
 /// The machine that a node runs on: time, threads, the network stack and sockets. Files and DNS
@@ -67,7 +69,7 @@ public interface Host extends InstantSource {
     Attacher openAttacher() throws IOException;
 
     /// Calls `changed` after each change of links, addresses, routes or forwarding, on any thread.
-    Closeable watch(Runnable changed) throws IOException;
+    Closeable watch(Consumer<NetworkEvent> changed) throws IOException;
 
     /// Binds a UDP socket for members inside the tunnel, and starts to receive.
     ///

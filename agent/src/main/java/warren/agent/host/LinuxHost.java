@@ -18,6 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Closeable watch(Runnable changed) throws IOException {
+    public Closeable watch(Consumer<NetworkEvent> changed) throws IOException {
         NetworkMonitor monitor =
                 NetworkMonitor.open(
                         EnumSet.of(
@@ -124,11 +125,11 @@ public final class LinuxHost implements Host {
         return monitor::close;
     }
 
-    private static void receive(NetworkMonitor events, Runnable changed) {
+    private static void receive(NetworkMonitor events, Consumer<NetworkEvent> changed) {
         try {
             for (var event = events.receive(); event != null; event = events.receive()) {
                 if (matters(event)) {
-                    changed.run();
+                    changed.accept(event);
                 }
             }
         } catch (IOException e) {

@@ -31,10 +31,13 @@ public interface Loop {
     void start();
 
     /// Ends the loop after the current piece of work, and waits for that.
-    void stop(Duration timeout) throws InterruptedException;
+    void stop(Duration timeout);
 
     /// Whether the loop was started and has not ended.
     boolean isRunning();
+
+    /// Whether the loop has been inside one piece of work for so long, or has died. Does not wait.
+    boolean isStalled(Duration timeout);
 
     /// Runs the duty at `atNanos`, unless it is due earlier anyway. Called on the loop.
     void dueBy(long atNanos);

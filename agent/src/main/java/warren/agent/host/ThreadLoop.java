@@ -25,6 +25,8 @@ public final class ThreadLoop implements Loop {
     private final Thread thread;
     private final TimerHandler timerHandler;
     private volatile boolean stopping;
+    private volatile boolean working;
+    private volatile long workingSinceNanos;
 
     // Owned by the loop.
     private long dueNanos;
@@ -42,15 +44,25 @@ public final class ThreadLoop implements Loop {
     }
 
     @Override
-    public void stop(Duration timeout) throws InterruptedException {
+    public void stop(Duration timeout) {
         stopping = true;
         if (!queue.offer(() -> {})) {
             thread.interrupt();
         }
-        if (thread.isAlive() && !thread.join(timeout)) {
-            LOG.log(Level.WARNING, "loop did not stop in time loop={0}", thread.getName());
-            thread.interrupt();
+        try {
+            if (thread.isAlive() && !thread.join(timeout)) {
+                LOG.log(Level.WARNING, "loop did not stop in time loop={0}", thread.getName());
+                thread.interrupt();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public boolean isStalled(Duration timeout) {
+        return !isRunning()
+                || (working && System.nanoTime() - workingSinceNanos > timeout.toNanos());
     }
 
     @Override
@@ -124,6 +136,8 @@ public final class ThreadLoop implements Loop {
         while (!stopping) {
             try {
                 Task task = next();
+                workingSinceNanos = System.nanoTime();
+                working = true;
                 if (task != null) {
                     task.run();
                 }
@@ -134,6 +148,8 @@ public final class ThreadLoop implements Loop {
                 // Only stop() interrupts; the loop's condition ends it.
             } catch (IOException | RuntimeException e) {
                 report(e);
+            } finally {
+                working = false;
             }
         }
     }

@@ -45,6 +45,8 @@ public final class HostNetwork {
     /// The main table's, without Warren's own: of those there is one for each peer.
     private final List<Route> mainRoutes;
 
+    private final List<IpAddress> ownAddresses;
+
     public HostNetwork(Snapshot snapshot) {
         this.snapshot = snapshot;
         this.mainRoutes =
@@ -52,11 +54,16 @@ public final class HostNetwork {
                         .filter(route -> route.table() == RtnetlinkConstants.RT_TABLE_MAIN)
                         .filter(route -> route.protocol() != RtnetlinkConstants.RTPROT_WARREN)
                         .toList();
+        this.ownAddresses = findOwnAddresses();
     }
 
     /// Addresses at which other nodes may reach this one: global ones of underlay links, those of
     /// links with a default route first, IPv4 before IPv6.
     public List<IpAddress> ownAddresses() {
+        return ownAddresses;
+    }
+
+    private List<IpAddress> findOwnAddresses() {
         return snapshot.addresses().stream()
                 .filter(this::isReachable)
                 .sorted(

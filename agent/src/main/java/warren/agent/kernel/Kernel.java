@@ -21,6 +21,9 @@ public interface Kernel extends AutoCloseable {
     /// The same with the rules and the routes of every table, the host's own addresses among them.
     Snapshot everything() throws IOException;
 
+    /// Null if no link has the name.
+    @Nullable Link link(String name) throws IOException;
+
     /// The route that a packet from this host to an address takes now, by all rules and tables;
     /// null where there is none.
     @Nullable Route routeTo(IpAddress address) throws IOException;

@@ -82,8 +82,10 @@ public final class KernelPlan {
     }
 
     private void links() {
+        Map<Integer, Link> present = new HashMap<>();
+        actual.links().forEach(link -> present.put(link.index(), link));
         for (DesiredState.DesiredLink desired : desired.links()) {
-            Link link = actual.link(desired.link());
+            Link link = present.get(desired.link());
             if (link == null) {
                 continue;
             }

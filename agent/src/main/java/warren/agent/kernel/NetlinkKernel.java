@@ -45,6 +45,11 @@ public final class NetlinkKernel implements Kernel {
     }
 
     @Override
+    public @Nullable Link link(String name) throws IOException {
+        return rtnetlink.link(name);
+    }
+
+    @Override
     public boolean hasPrivilegedSourcePorts(Link vxlan) throws IOException {
         return rtnetlink.hasPrivilegedSourcePorts(vxlan.index());
     }

@@ -110,6 +110,13 @@ public record NodeNetwork(
         return desired.build();
     }
 
+    /// What one further container needs.
+    public DesiredState desiredState(Port port) {
+        DesiredState.Builder desired = new DesiredState.Builder();
+        container(desired, port);
+        return desired.build();
+    }
+
     /// A route of its own for the node's address only where that has something to say.
     private void peer(DesiredState.Builder desired, Peer peer) {
         VxlanPeer near =

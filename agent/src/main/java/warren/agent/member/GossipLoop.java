@@ -5,40 +5,37 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import warren.agent.host.GossipSocket;
+import warren.agent.host.Deadlines;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.host.OverlaySocket;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
-import warren.cluster.gossip.Unreadable;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
 import warren.cluster.node.WireguardKeys;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.cluster.store.PendingPeer;
-import warren.cluster.store.StateFiles;
+import warren.control.Finding;
 import warren.net.IpAddress;
 
 /// The thread `gossip`. It owns the gossip core, its socket, this node's record and the records
@@ -53,8 +50,7 @@ public final class GossipLoop implements KeyPublisher {
     /// nothing more.
     private static final long MAX_SEQUENCE_LEAD = 1L << 32;
 
-    /// The pause between attempts to bind the socket while the node address is missing.
-    private static final long REBIND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     // Set at construction.
     private final Host host;
@@ -62,34 +58,23 @@ public final class GossipLoop implements KeyPublisher {
     private final SavedNode node;
     private final NodeFiles files;
     private final MemberListener listener;
-    private final int port;
-    private final IpAddress address;
+    private final OverlaySocket socket;
 
     // Owned by the loop.
     private final Gossip gossip;
     private final RecordStore records;
     private final PendingPeers pending;
-    private final NameCache nameCache;
+    private final NameReplica names;
+    private final SecretReplica secrets;
     private final NetworkReplica networks;
     private final CloneDetector clones = new CloneDetector();
     private final MemberLog memberLog = new MemberLog();
-    private @Nullable GossipSocket socket;
     private boolean viewOutdated;
-    private boolean namesOutdated;
-    private boolean deferringNames;
-
-    /// A record newer than the one that announces the leave would make this node a member again.
-    private boolean leaving;
-
-    private @Nullable Collection<NamedAddress> deferredNames;
+    private long statusNanos;
 
     // Read by any thread.
     private volatile MembersView view;
-    private volatile Keyring keyring;
-    private volatile @Nullable String listenError;
-    private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
-    private volatile int omittedNames;
-    private volatile boolean namesCurrent;
+    private volatile GossipStatus status = GossipStatus.NONE;
     private volatile long heardNanos;
     private final PeerEpochs peerEpochs;
 
@@ -102,14 +87,13 @@ public final class GossipLoop implements KeyPublisher {
         this.loop = host.loop("gossip", this::onTimer);
         this.node = node;
         this.files = files;
-        this.port = port;
+
         this.listener = listener;
-        this.address = NodeAddress.of(node.cluster().id(), node.identity().id());
+        IpAddress address = NodeAddress.of(node.cluster().id(), node.identity().id());
+        this.socket = new OverlaySocket(host, address, port, this::onDatagram);
+        this.statusNanos = host.nanoTime();
         this.view = new MembersView(node.own(), List.of());
-        this.keyring =
-                new Keyring(
-                        node.secrets().stream().map(secret -> new Epoch(secret, null)).toList(),
-                        List.of());
+
         this.gossip =
                 new Gossip(
                         node.cluster().id(),
@@ -122,7 +106,8 @@ public final class GossipLoop implements KeyPublisher {
                         host.recordVerifier(node.cluster().id()));
         this.pending = new PendingPeers(node.cluster().id(), files, gossip);
         this.records = new RecordStore(node, files, gossip, pending);
-        this.nameCache = new NameCache(files, gossip);
+        this.names = new NameReplica(host, loop, gossip, files);
+        this.secrets = new SecretReplica(host, loop, gossip, records, this::announceSecrets);
         this.networks = new NetworkReplica(host, loop, gossip, files);
     }
 
@@ -130,33 +115,29 @@ public final class GossipLoop implements KeyPublisher {
     /// empty view, the reconciler would remove all peers from a tunnel that carries traffic. Called
     /// once, by the thread that created this object.
     public void start() throws IOException {
-        StateFiles.SecretsFile saved = files.secrets();
-        gossip.resume(saved.epochs(), saved.evictions());
-        updateKeyring();
+        secrets.restore(files.secrets());
         gossip.restore(node.others(), host.nanoTime());
         view = new MembersView(records.own(), gossip.members());
         pending.restore();
         networks.restore();
-        nameCache.restore();
-        names = Map.copyOf(gossip.names());
-        namesCurrent = gossip.areNamesCurrent();
+        names.restore();
         loop.start();
         // The agent may have ended after saving secrets and before announcing them.
-        publish(content -> content.withEpochs(keyring.tags()));
+        publish(content -> content.withEpochs(keyring().tags()));
     }
 
     /// Saves everything and stops the loop. Does nothing if it was not started.
-    public void stop() throws InterruptedException {
+    public void stop() {
         if (!loop.isRunning()) {
             return;
         }
         try {
             loop.run(
                     () -> {
-                        nameCache.save();
+                        names.save();
                         networks.saveIfChanged();
                         records.saveRecords();
-                        closeSocket();
+                        socket.close();
                     },
                     TIMEOUT);
         } catch (IOException e) {
@@ -167,59 +148,12 @@ public final class GossipLoop implements KeyPublisher {
 
     /// Binds the socket at once; called when the node address has just been set.
     public void listen() throws IOException {
-        loop.run(
-                () -> {
-                    if (socket == null || !socket.isOpen()) {
-                        openSocket(host.nanoTime());
-                    }
-                },
-                TIMEOUT);
+        loop.run(socket::bind, TIMEOUT);
     }
 
     @Override
     public MembersView view() {
         return view;
-    }
-
-    /// Tells the other nodes what this node's containers are called.
-    public void publishNames(Collection<NamedAddress> own) {
-        loop.offer(
-                () -> {
-                    deferredNames = own;
-                    publishDeferredNames();
-                });
-    }
-
-    /// Signs no names until this node has a new record. Their sequence numbers derive from the
-    /// record's, so an earlier run with this record may have used them. Call it before [#start].
-    public void deferNames() {
-        deferringNames = true;
-    }
-
-    private void publishDeferredNames() {
-        if (deferredNames != null
-                && (!deferringNames || records.own().sequence() > node.own().sequence())) {
-            omittedNames = gossip.publishNames(deferredNames, host.nanoTime());
-            deferredNames = null;
-            reschedule();
-        }
-    }
-
-    /// How many of this node's names other nodes are not told: there is no room for them.
-    public int omittedNames() {
-        return omittedNames;
-    }
-
-    /// What each other node calls its containers, replaced at each change. Nobody has checked
-    /// whether it owns their addresses.
-    public Map<NodeId, List<NamedAddress>> names() {
-        return names;
-    }
-
-    /// Whether [#names] has caught up with a peer since the start. True at once without peers, and
-    /// after eight seconds if none answers. Read it before [#names].
-    public boolean areNamesCurrent() {
-        return namesCurrent;
     }
 
     /// The members from before a migration that this node has not met again.
@@ -228,18 +162,49 @@ public final class GossipLoop implements KeyPublisher {
         return pending.all();
     }
 
+    public NameReplica names() {
+        return names;
+    }
+
+    public SecretReplica secrets() {
+        return secrets;
+    }
+
+    /// Does not wait for the loop.
+    public GossipStatus status() {
+        return status;
+    }
+
+    /// Why gossip cannot listen; empty if it can.
+    public List<Finding> listenProblems() {
+        String error = socket.error();
+        return error == null
+                ? List.of()
+                : List.of(
+                        ProblemCode.GOSSIP_NOT_LISTENING.of(
+                                "gossip does not listen on the node address: " + error,
+                                "stop any program that uses its port"));
+    }
+
+    /// Reports a stalled loop, and content that this node's record has no room for.
+    public List<Finding> problems() {
+        List<Finding> found = new ArrayList<>();
+        if (loop.isStalled(TIMEOUT)) {
+            found.add(ProblemCode.AGENT_STALLED.of("gossip does not answer", "restart the agent"));
+        }
+        List<String> omitted = records.omissions();
+        if (!omitted.isEmpty()) {
+            found.add(
+                    ProblemCode.RECORD_FULL.of(
+                            "this node's record is full, so peers do not learn its "
+                                    + String.join(", ", omitted),
+                            RecordBudget.REMEDY));
+        }
+        return found;
+    }
+
     public NetworkReplica networks() {
         return networks;
-    }
-
-    /// Nodes whose identity two machines use. May include this node.
-    public Set<NodeId> clones() throws IOException {
-        return loop.call(() -> clones.present(host.nanoTime()), TIMEOUT);
-    }
-
-    /// See [Gossip#unanswered].
-    public Map<NodeId, Long> unanswered() throws IOException {
-        return loop.call(() -> gossip.unanswered(host.nanoTime()), TIMEOUT);
     }
 
     public Map<GossipDrop, Long> drops() throws IOException {
@@ -255,52 +220,18 @@ public final class GossipLoop implements KeyPublisher {
         return loop.call(() -> gossip.latencies(host.nanoTime()), TIMEOUT);
     }
 
-    public List<Unreadable> unreadable() throws IOException {
-        return loop.call(() -> gossip.unreadable(host.nanoTime()), TIMEOUT);
-    }
-
-    /// The content of this node's record, including its [#omissions].
+    /// The content of this node's record, including what it has no room for.
     public NodeContent wanted() {
         return records.wanted();
     }
 
-    /// What this node's record has no room for.
-    public List<String> omissions() {
-        return records.omissions();
-    }
-
     /// The valid secrets and the evicted nodes.
     public Keyring keyring() {
-        return keyring;
+        return secrets.keyring();
     }
 
     PeerEpochs peerEpochs() {
         return peerEpochs;
-    }
-
-    /// Creates a new secret. It is saved when this returns, and announced right after.
-    public void rotate() throws IOException {
-        loop.run(() -> withNewSecret(fresh -> gossip.rotate(fresh, host.nanoTime())), TIMEOUT);
-    }
-
-    /// Rotates unless the secret with this tag has been replaced, even by one that is not saved
-    /// yet.
-    void rotateIfNewest(int tag) throws IOException {
-        loop.run(
-                () -> {
-                    if (gossip.epochs().getFirst().tag() == tag) {
-                        LOG.log(Level.INFO, "rotating the cluster secret on schedule");
-                        rotate();
-                    }
-                },
-                TIMEOUT);
-    }
-
-    /// Evicts a node and creates a new secret, which that node does not get.
-    public void evict(NodeId id, String name) throws IOException {
-        loop.run(
-                () -> withNewSecret(fresh -> gossip.evict(id, name, fresh, host.nanoTime())),
-                TIMEOUT);
     }
 
     /// Removes a dead node from the lists of all nodes.
@@ -323,7 +254,7 @@ public final class GossipLoop implements KeyPublisher {
     public void leave() throws IOException {
         loop.run(
                 () -> {
-                    leaving = true;
+                    records.leave();
                     gossip.leave(host.nanoTime());
                     reschedule();
                 },
@@ -333,16 +264,6 @@ public final class GossipLoop implements KeyPublisher {
     /// Whether a node may get the newest secret although it proved only an older one.
     public boolean isMember(NodeId id) throws IOException {
         return loop.call(() -> gossip.isMember(id), TIMEOUT);
-    }
-
-    /// The nodes that still use another secret although they had time to switch to this node's.
-    public Set<NodeRecord> apart() throws IOException {
-        return loop.call(gossip::apart, TIMEOUT);
-    }
-
-    /// Why the gossip socket is not open; null if it is.
-    public @Nullable String listenError() {
-        return listenError;
     }
 
     /// Whether a datagram has come through the tunnel after this time.
@@ -376,37 +297,8 @@ public final class GossipLoop implements KeyPublisher {
                 TIMEOUT);
     }
 
-    private void withNewSecret(Consumer<byte[]> use) throws IOException {
-        byte[] fresh = new byte[ClusterSecret.LENGTH];
-        host.random().nextBytes(fresh);
-        try {
-            use.accept(fresh);
-        } finally {
-            Arrays.fill(fresh, (byte) 0);
-        }
-        try {
-            if (records.hasUnsavedSecrets()) {
-                saveKeyring();
-            }
-        } catch (IOException e) {
-            throw new IOException(
-                    "takes effect as soon as it can be saved; do not repeat it: " + e.getMessage(),
-                    e);
-        } finally {
-            reschedule();
-        }
-    }
-
-    private void updateKeyring() {
-        keyring = new Keyring(gossip.epochs(), gossip.evictions());
-    }
-
-    /// Saves the secrets first, then announces them. If a node announced a secret and then lost it,
-    /// its peers could not reach it.
-    private void saveKeyring() throws IOException {
-        records.saveSecrets();
-        updateKeyring();
-        publishNow(content -> content.withEpochs(keyring.tags()), 0);
+    private void announceSecrets() throws IOException {
+        publishNow(content -> content.withEpochs(keyring().tags()), 0);
         publishView();
     }
 
@@ -420,7 +312,7 @@ public final class GossipLoop implements KeyPublisher {
     public void publishKeys(WireguardKeys keys) throws IOException {
         loop.run(
                 () -> {
-                    if (!leaving && records.renew(keys)) {
+                    if (records.renew(keys)) {
                         gossip.publish(records.own(), host.nanoTime());
                         publishView();
                     }
@@ -445,7 +337,7 @@ public final class GossipLoop implements KeyPublisher {
     public NodeRecord recordAbove(long sequence) throws IOException {
         return loop.call(
                 () -> {
-                    if (leaving) {
+                    if (records.hasLeft()) {
                         throw new IOException("this node has left the cluster");
                     }
                     if (sequence - records.own().sequence() > MAX_SEQUENCE_LEAD) {
@@ -458,56 +350,43 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private long onTimer(long nowNanos) throws IOException {
-        publishDeferredNames();
+        names.publishIfAllowed();
         long next = gossip.onTimer(nowNanos);
-        if (socket == null || !socket.isOpen()) {
-            next = earlier(next, openSocket(nowNanos));
-        }
-        if (viewOutdated) { // the task that publishes it found no room in the queue
-            publishView();
+        if (!socket.bind()) {
+            next = Deadlines.earlier(next, nowNanos + OverlaySocket.REBIND_NANOS);
         }
         viewNames();
-        nameCache.saveIfDue(nowNanos);
+        names.saveIfDue(nowNanos);
         networks.saveIfChanged();
         if (records.isDue(nowNanos)) {
             saveLate();
         }
+        if (statusNanos - nowNanos <= 0) {
+            publishStatus(nowNanos);
+        }
         return records.dueNanos(next);
+    }
+
+    private void publishStatus(long nowNanos) {
+        statusNanos = nowNanos + STATUS_NANOS;
+        status =
+                new GossipStatus(
+                        clones.present(nowNanos),
+                        gossip.unanswered(nowNanos),
+                        gossip.apart(),
+                        gossip.unreadable(nowNanos));
     }
 
     /// If the disk is full, the node goes on; `status` reports the problem with the state
     /// directory.
     private void saveLate() {
         try {
-            if (records.hasUnsavedSecrets()) {
-                saveKeyring();
-            }
+            secrets.save();
             if (records.hasUnsavedRecords()) {
                 records.saveRecords();
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "not saved reason={0}", e.getMessage());
-        }
-    }
-
-    private static long earlier(long one, long other) {
-        return one - other < 0 ? one : other;
-    }
-
-    private long openSocket(long nowNanos) {
-        try {
-            socket = host.openGossip(address, port, this::onDatagram);
-            listenError = null;
-        } catch (IOException e) {
-            listenError = e.getMessage();
-        }
-        return nowNanos + REBIND_NANOS;
-    }
-
-    private void closeSocket() throws IOException {
-        if (socket != null) {
-            socket.close();
-            socket = null;
         }
     }
 
@@ -518,7 +397,7 @@ public final class GossipLoop implements KeyPublisher {
                         heardNanos = host.nanoTime();
                         gossip.onDatagram(from, payload, host.nanoTime());
                         networks.refresh();
-                        if (!namesCurrent) {
+                        if (!names.isCurrent()) {
                             viewNames();
                         }
                         reschedule();
@@ -533,7 +412,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void publishNow(UnaryOperator<NodeContent> change, long known) throws IOException {
-        if (!leaving && records.renew(change, known)) {
+        if (records.renew(change, known)) {
             gossip.publish(records.own(), host.nanoTime());
             publishView();
         }
@@ -541,11 +420,7 @@ public final class GossipLoop implements KeyPublisher {
 
     private void viewNames() {
         publishOutdated(); // address claims first: a name counts only if its node owns the address
-        if (namesOutdated) {
-            namesOutdated = false;
-            names = Map.copyOf(gossip.names());
-        }
-        namesCurrent = gossip.areNamesCurrent();
+        names.refresh();
     }
 
     private void publishOutdated() {
@@ -557,6 +432,7 @@ public final class GossipLoop implements KeyPublisher {
     private void publishView() {
         view = new MembersView(records.own(), gossip.members());
         viewOutdated = false;
+        publishStatus(host.nanoTime());
         listener.membersChanged();
         loop.dueBy(records.dueNanos(gossip.nextDeadline()));
     }
@@ -565,10 +441,7 @@ public final class GossipLoop implements KeyPublisher {
     private final class CoreOutbox implements Gossip.Outbox {
         @Override
         public void send(NodeId to, IpAddress toAddress, byte[] payload) {
-            GossipSocket open = socket;
-            if (open != null) {
-                open.send(toAddress, payload);
-            }
+            socket.send(toAddress, payload);
         }
 
         @Override
@@ -589,9 +462,7 @@ public final class GossipLoop implements KeyPublisher {
                     changed();
                 }
                 case GossipEvent.NamesChanged _ -> {
-                    nameCache.changed(host.nanoTime());
-                    if (!namesOutdated) { // once for all of a datagram
-                        namesOutdated = true;
+                    if (names.changed()) { // once for all of a datagram
                         loop.offer(GossipLoop.this::viewNames);
                     }
                 }
@@ -605,7 +476,7 @@ public final class GossipLoop implements KeyPublisher {
                             Level.INFO,
                             "cluster secret changed epoch={0}",
                             Integer.toString(epochs.getFirst().number()));
-                    keyringChanged();
+                    secrets.changed();
                 }
                 case GossipEvent.Evicted(Eviction eviction) -> {
                     LOG.log(
@@ -614,16 +485,12 @@ public final class GossipLoop implements KeyPublisher {
                             eviction.name(),
                             eviction.evicted(),
                             eviction.author().id());
-                    keyringChanged();
+                    secrets.changed();
                     changed();
                 }
                 case GossipEvent.SecretDue(NodeRecord holder, int under) ->
                         listener.secretDue(holder, under);
-                case GossipEvent.RotationDue() ->
-                        loop.offer(
-                                () ->
-                                        withNewSecret(
-                                                fresh -> gossip.rotate(fresh, host.nanoTime())));
+                case GossipEvent.RotationDue() -> loop.offer(secrets::rotate);
                 case GossipEvent.OwnRecordOutrun(long sequence, long instance) -> {
                     if (clones.ownRecordSuperseded(
                             records.own(), sequence, instance, host.nanoTime())) {
@@ -632,20 +499,6 @@ public final class GossipLoop implements KeyPublisher {
                     loop.offer(() -> publishNow(content -> content, sequence));
                 }
                 case GossipEvent.RecoveryDue(NodeRecord target) -> listener.recoveryDue(target);
-            }
-        }
-
-        /// Saves the secrets soon, not now: the event comes from within an unfinished call of the
-        /// core.
-        private void keyringChanged() {
-            if (!records.hasUnsavedSecrets()) {
-                records.secretsChanged();
-                loop.offer(
-                        () -> {
-                            if (records.hasUnsavedSecrets()) {
-                                saveKeyring();
-                            }
-                        });
             }
         }
 

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import warren.agent.host.Deadlines;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
@@ -33,6 +34,7 @@ final class RecordStore {
     private volatile NodeContent wanted;
 
     private volatile List<String> omissions;
+    private boolean left;
     private boolean recordsUnsaved;
     private boolean secretsUnsaved;
     private long saveAtNanos;
@@ -76,6 +78,9 @@ final class RecordStore {
     private boolean renew(
             UnaryOperator<NodeContent> change, @Nullable PublicKey nextKey, long known)
             throws IOException {
+        if (left) {
+            return false;
+        }
         NodeContent changed = change.apply(wanted.withSequence(own.sequence()));
         NodeContent content = RecordBudget.trim(changed);
         boolean newer =
@@ -96,6 +101,15 @@ final class RecordStore {
         wanted = changed;
         omissions = RecordBudget.omissions(changed, own);
         return newer;
+    }
+
+    /// Signs no further record: one newer than the leave would make this node a member again.
+    void leave() {
+        left = true;
+    }
+
+    boolean hasLeft() {
+        return left;
     }
 
     void recordsChanged(long nowNanos) {
@@ -128,8 +142,9 @@ final class RecordStore {
 
     /// When it is time to save, or `otherwise` if that is earlier or nothing is to be saved.
     long dueNanos(long otherwise) {
-        boolean waiting = recordsUnsaved || secretsUnsaved;
-        return waiting && saveAtNanos - otherwise < 0 ? saveAtNanos : otherwise;
+        return recordsUnsaved || secretsUnsaved
+                ? Deadlines.earlier(saveAtNanos, otherwise)
+                : otherwise;
     }
 
     void saveRecords() throws IOException {

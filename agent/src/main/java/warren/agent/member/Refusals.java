@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.member;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -126,8 +125,8 @@ final class Refusals {
     }
 
     /// The members with which this node has found no common secret, unless their host has rejoined.
-    Set<NodeRecord> apart() throws IOException {
-        Set<NodeRecord> apart = new HashSet<>(gossip.apart());
+    private Set<NodeRecord> apart() {
+        Set<NodeRecord> apart = new HashSet<>(gossip.status().apart());
         MembersView view = gossip.view();
         for (Member member : view.members()) {
             NodeRecord record = member.record();
@@ -141,8 +140,7 @@ final class Refusals {
         return apart;
     }
 
-    /// @param apart the result of [#apart]
-    List<Finding> problems(Set<NodeRecord> apart) {
+    List<Finding> problems() {
         Finding excluded = exclusion();
         if (excluded != null) { // this alone explains why others refuse this node
             return List.of(excluded);
@@ -150,7 +148,7 @@ final class Refusals {
         List<Finding> found = new ArrayList<>();
         List<NodeRecord> others = new ArrayList<>();
         for (NodeRecord record :
-                apart.stream().sorted(Comparator.comparing(NodeRecord::name)).toList()) {
+                apart().stream().sorted(Comparator.comparing(NodeRecord::name)).toList()) {
             Finding finding = specific(record);
             if (finding == null) {
                 others.add(record);
@@ -165,12 +163,11 @@ final class Refusals {
     }
 
     /// The problem with one member; null unless it is [#apart].
-    @Nullable Finding explain(NodeId id) throws IOException {
-        Set<NodeRecord> apart = apart();
-        for (NodeRecord record : apart) {
+    @Nullable Finding explain(NodeId id) {
+        for (NodeRecord record : apart()) {
             if (record.id().equals(id)) {
                 Finding own = specific(record);
-                return own != null && exclusion() == null ? own : problems(apart).getFirst();
+                return own != null && exclusion() == null ? own : problems().getFirst();
             }
         }
         return null;

@@ -26,6 +26,8 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.Finding;
+import warren.control.Problem;
+import warren.control.RefusedException;
 
 /// Repeats the join exchange with members, to find lost peers or to get a secret that others hold.
 /// Thread-safe; each exchange runs on its own thread.
@@ -75,20 +77,21 @@ public final class Rejoiner {
         return out == null ? null : out.line();
     }
 
-    /// Why this node is excluded, or else what separates other members from it.
-    ///
-    /// @param others those that are [#apart]
-    public List<Finding> problems(Set<NodeRecord> others) {
-        return refusals.problems(others);
+    /// Refuses what only a member may do. An evicted node must not rotate the secret, for example.
+    public void requireMember() throws RefusedException {
+        String reason = exclusionReason();
+        if (reason != null) {
+            throw new RefusedException(new Problem(reason, null));
+        }
     }
 
-    /// The members with which this node has found no common secret.
-    public Set<NodeRecord> apart() throws IOException {
-        return refusals.apart();
+    /// Why this node is excluded, or which members share no secret with it.
+    public List<Finding> problems() {
+        return refusals.problems();
     }
 
-    /// The problem with one member; null unless it is [#apart].
-    public @Nullable Finding explain(NodeId member) throws IOException {
+    /// The problem with one member; null unless it shares no secret with this node.
+    public @Nullable Finding explain(NodeId member) {
         return refusals.explain(member);
     }
 

@@ -49,7 +49,7 @@ public final class SecretRotator {
         loop.start();
     }
 
-    public void stop() throws InterruptedException {
+    public void stop() {
         if (loop.isRunning()) {
             loop.stop(TIMEOUT);
         }
@@ -80,7 +80,7 @@ public final class SecretRotator {
                         decision.waiting());
         file.update(tag, age, host.instant());
         if (decision.shouldRotate()) {
-            gossip.rotateIfNewest(tag);
+            gossip.secrets().rotateIfNewest(tag);
         }
     }
 }

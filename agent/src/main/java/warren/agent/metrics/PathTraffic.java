@@ -4,33 +4,40 @@ package warren.agent.metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import warren.agent.diagnostics.PeerSummary;
 import warren.agent.kernel.ByteCounts;
+import warren.agent.map.SelectedPath;
+import warren.cluster.node.NodeId;
+import warren.net.PeerState;
 
 /// Sums WireGuard traffic by path kind. Each peer's increase since the last update counts for its
 /// current path, so that no total falls when a peer leaves or changes paths. Not thread-safe.
 public final class PathTraffic {
     private final Map<String, ByteCounts> totals =
             new HashMap<>(Map.of("direct", ByteCounts.ZERO, "relayed", ByteCounts.ZERO));
-    private Map<String, ByteCounts> previous = Map.of();
+    private Map<NodeId, ByteCounts> previous = Map.of();
 
     /// The tunnel outlives the agent, so the first reading is only a baseline.
     private boolean hasBaseline;
 
     public Map<String, ByteCounts> update(List<PeerSummary> peers) {
-        Map<String, ByteCounts> current = new HashMap<>();
+        Map<NodeId, ByteCounts> current = new HashMap<>();
         for (PeerSummary peer : peers) {
-            ByteCounts before = previous.getOrDefault(peer.id(), ByteCounts.ZERO);
-            ByteCounts now = Objects.requireNonNullElse(peer.bytes(), before);
-            current.put(peer.id(), now);
+            NodeId id = peer.member().id();
+            PeerState state = peer.contact().state();
+            ByteCounts before = previous.getOrDefault(id, ByteCounts.ZERO);
+            // While the tunnel does not list the peer, zeros would look like a counter reset.
+            ByteCounts now =
+                    state == null ? before : new ByteCounts(state.rxBytes(), state.txBytes());
+            current.put(id, now);
             if (hasBaseline) {
-                String kind = PeerMetrics.pathKind(peer).equals("relayed") ? "relayed" : "direct";
+                String kind = peer.path() instanceof SelectedPath.Relayed ? "relayed" : "direct";
                 totals.merge(kind, now.since(before), ByteCounts::plus);
             }
         }
         previous = current;
-        hasBaseline |= peers.isEmpty() || peers.stream().anyMatch(peer -> peer.bytes() != null);
+        hasBaseline |=
+                peers.isEmpty() || peers.stream().anyMatch(it -> it.contact().state() != null);
         return Map.copyOf(totals);
     }
 }

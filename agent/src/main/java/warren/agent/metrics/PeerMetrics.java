@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import warren.agent.diagnostics.PeerSummary;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 
 /// The metrics about other nodes.
 ///
-/// @param latencies round-trip times in seconds, by node ID
-public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies) {
+/// @param latencies round-trip times in nanoseconds
+public record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
     public void addSummary(Scrape scrape) {
         scrape.add(Metric.WARREN_MEMBERS, 1, "alive");
         for (String state : List.of("suspect", "dead", "left")) {
@@ -24,10 +26,10 @@ public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies
                 .collect(Collectors.groupingBy(PeerSummary::state, Collectors.counting()))
                 .forEach((state, count) -> scrape.add(Metric.WARREN_MEMBERS, count, state));
         peers.stream()
-                .filter(peer -> !peer.state().equals("left"))
+                .filter(peer -> peer.member().state() != MemberState.LEFT)
                 .collect(Collectors.groupingBy(PeerMetrics::usablePath, Collectors.counting()))
                 .forEach((kind, count) -> scrape.add(Metric.WARREN_PATHS, count, kind));
-        List<Double> sorted = latencies.values().stream().sorted().toList();
+        List<Double> sorted = latencies.values().stream().map(it -> it / 1e9).sorted().toList();
         if (!sorted.isEmpty()) {
             double median =
                     (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
@@ -39,9 +41,14 @@ public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies
     /// Adds the series with a peer's name and ID.
     public void addEach(Scrape scrape) {
         for (PeerSummary peer : peers) {
-            Double latency = latencies.get(peer.id());
-            if (latency != null) {
-                scrape.add(Metric.WARREN_PEER_LATENCY_SECONDS, latency, peer.name(), peer.id());
+            NodeId id = peer.member().id();
+            Long nanos = latencies.get(id);
+            if (nanos != null) {
+                scrape.add(
+                        Metric.WARREN_PEER_LATENCY_SECONDS,
+                        nanos / 1e9,
+                        peer.name(),
+                        id.toString());
             }
         }
         scrape.defer(
@@ -54,7 +61,7 @@ public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies
                                         Metric.WARREN_PEER_INFO.labels,
                                         List.of(
                                                 peer.name(),
-                                                peer.id(),
+                                                peer.member().id().toString(),
                                                 peer.state(),
                                                 usablePath(peer))),
                                 1.0);
@@ -65,10 +72,6 @@ public record PeerMetrics(List<PeerSummary> peers, Map<String, Double> latencies
 
     /// A dead peer's last handshake stays recent for minutes.
     private static String usablePath(PeerSummary peer) {
-        return peer.state().equals("dead") ? "none" : pathKind(peer);
-    }
-
-    static String pathKind(PeerSummary peer) {
-        return peer.path().startsWith("relayed") ? "relayed" : peer.path();
+        return peer.member().state() == MemberState.DEAD ? "none" : peer.pathKind();
     }
 }

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import warren.cluster.node.Member;
-import warren.cluster.node.NodeId;
+import warren.agent.diagnostics.PeerSummary;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 
@@ -26,20 +25,19 @@ public final class WireguardMetrics {
 
     private final List<Peer> peers = new ArrayList<>();
 
-    /// @param states the device's peers
-    public WireguardMetrics(String device, List<Member> members, Map<NodeId, PeerState> states) {
+    public WireguardMetrics(String device, List<PeerSummary> all) {
         Labels common = Labels.of("device", device);
-        for (Member member : members) {
-            PeerState state = states.get(member.id());
-            if (state != null && member.state().isListed()) {
+        for (PeerSummary peer : all) {
+            PeerState state = peer.contact().state();
+            if (state != null && peer.member().state().isListed()) {
                 peers.add(
                         new Peer(
                                 common.merge(Labels.of("public_key", state.publicKey().toBase64())),
-                                member.record().name(),
+                                peer.name(),
                                 state));
             }
         }
-        peers.sort(Comparator.comparing(peer -> peer.labels.getValue(1)));
+        peers.sort(Comparator.comparing(it -> it.labels.getValue(1)));
     }
 
     public void addTo(Scrape scrape) {

@@ -9,11 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import warren.agent.container.Container;
-import warren.agent.member.MembersView;
-import warren.agent.member.Ownership;
+import warren.agent.map.NetworkMap;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
-import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -28,31 +26,30 @@ import warren.net.IpAddress;
 final class ContainerList {
     private static final String COMMON_NETWORK = "warren";
 
-    private final ClusterDescriptor cluster;
+    private final NetworkMap map;
     private final NetworkTable networks;
     private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
 
-    ContainerList(ClusterDescriptor cluster, NetworkTable networks) {
-        this.cluster = cluster;
+    ContainerList(NetworkMap map, NetworkTable networks) {
+        this.map = map;
         this.networks = networks;
     }
 
     /// Sorted by name, then by node.
-    List<ClusterContainer> of(
-            MembersView view, LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+    List<ClusterContainer> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
         List<ClusterContainer> all = new ArrayList<>();
         for (Container container : local.containers().values()) {
             all.add(
                     entry(
                             container.isUnnamed() ? "" : container.title(),
-                            view.own(),
+                            map.own(),
                             container.address(),
                             state(
                                     local.starting().contains(container.address()),
                                     container.names().healthy())));
         }
-        Ownership ownership = Ownership.of(cluster, view);
-        for (Member peer : ownership.peers()) {
+
+        for (Member peer : map.peers()) {
             Map<IpAddress, List<String>> byAddress =
                     published.getOrDefault(peer.id(), List.of()).stream()
                             .collect(
@@ -62,7 +59,7 @@ final class ContainerList {
                                                     NamedAddress::name, Collectors.toList())));
             byAddress.forEach(
                     (address, names) -> {
-                        if (peer.id().equals(ownership.owner(address))
+                        if (peer.id().equals(map.owner(address))
                                 && !isNodeItself(peer.record(), names)) {
                             all.add(remote(peer, address, names));
                         }
@@ -101,7 +98,7 @@ final class ContainerList {
 
     private ClusterContainer entry(String name, NodeRecord node, IpAddress address, String state) {
         String network =
-                networkNames.computeIfAbsent(cluster.network().around(address), this::name);
+                networkNames.computeIfAbsent(map.cluster().network().around(address), this::name);
         return new ClusterContainer(
                 name, node.name(), node.id().toString(), network, address.toString(), state);
     }

@@ -11,49 +11,48 @@ import warren.agent.container.Container;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsListeners;
 import warren.agent.dns.DnsQuery;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NamedAddress;
-import warren.control.Step;
 
 /// The DNS part of `warren doctor`: real queries from inside the containers' namespaces.
-///
-/// @param node this node's name
-record DnsCheck(String node, DnsListeners listeners) {
+
+record DnsCheck(DnsListeners listeners) {
     private static final String ABOUT = "DNS";
 
-    List<Step> run(LocalNames local) {
+    List<CheckResult> run(LocalNames local) {
         List<Container> containers =
                 local.containers().values().stream()
                         .filter(container -> !local.starting().contains(container.address()))
                         .sorted(Comparator.comparing(Container::title))
                         .toList();
-        List<Step> steps = new ArrayList<>();
-        steps.add(checkAll(containers));
+        List<CheckResult> results = new ArrayList<>();
+        results.add(checkAll(containers));
         for (String problem : listeners.hostProblems()) {
-            steps.add(
-                    Step.unknown(
-                            node,
+            results.add(
+                    CheckResult.inconclusive(
                             "host DNS",
                             problem
                                     + "; only programs on the host and Docker's --dns 169.254.1.1 need it"));
         }
-        return steps;
+        return results;
     }
 
-    private Step checkAll(List<Container> containers) {
+    private CheckResult checkAll(List<Container> containers) {
         List<String> problems = listeners.problems();
         if (!problems.isEmpty()) {
-            return Step.bad(node, ABOUT, problems.getFirst());
+            return CheckResult.failed(ABOUT, ProblemCode.DNS_FAILED, problems.getFirst());
         }
         if (containers.isEmpty()) {
-            return Step.unknown(node, ABOUT, "not tested: this node has no containers");
+            return CheckResult.inconclusive(ABOUT, "not tested: this node has no containers");
         }
         for (Container container : containers) {
             String problem = check(container);
             if (problem != null) {
-                return Step.bad(node, ABOUT, problem);
+                return CheckResult.failed(ABOUT, ProblemCode.DNS_FAILED, problem);
             }
         }
-        return Step.good(node, ABOUT, "every container resolves its own name, over UDP and TCP");
+        return CheckResult.passed(ABOUT, "every container resolves its own name, over UDP and TCP");
     }
 
     /// Looks up the container's own name under our domain, which no other resolver knows.

@@ -2,27 +2,29 @@
 package warren.agent.names;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.member.MembersView;
-import warren.agent.member.Ownership;
-import warren.cluster.node.ClusterDescriptor;
+import warren.agent.map.NetworkMap;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
-import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
-/// The names of all containers and nodes in the cluster at one moment. Immutable.
+/// The names of all containers and nodes in the cluster, indexed so that a query visits only the
+/// nodes that publish its name. Thread-safe.
+@SuppressWarnings("ReferenceEquality") // each input is replaced when it changes
 final class NameTable {
     /// Only the addresses of the best rank are returned.
     private enum Rank {
@@ -32,131 +34,179 @@ final class NameTable {
         ON_DEAD_NODE
     }
 
-    private record Node(NodeId id, String name, boolean dead, NodeNames names) {}
+    private record Entry(Node node, IpAddress address) {}
 
-    private final MembersView view;
-    private final List<NamedAddress> own;
-    private final Map<NodeId, List<NamedAddress>> others;
-    private final OverlayNetwork overlay;
-    private final Ownership ownership;
-    private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
+    /// The names that one node publishes. A new object replaces it when they change.
+    private static final class Node {
+        final NodeId id;
+        final List<NamedAddress> published;
+        final Set<IpAddress> unhealthy;
 
-    /// @param own what this node publishes
-    /// @param others what other nodes publish; it counts only for addresses that they own
-    /// @param previous a table whose unchanged parts are reused
-    @SuppressWarnings("ReferenceEquality") // a view is replaced as a whole
-    NameTable(
-            ClusterDescriptor cluster,
-            MembersView view,
-            List<NamedAddress> own,
-            Map<NodeId, List<NamedAddress>> others,
-            @Nullable NameTable previous) {
-        this.view = view;
-        this.own = own;
-        this.others = others;
-        this.overlay = cluster.network();
-        this.ownership =
-                previous != null && previous.view == view
-                        ? previous.ownership
-                        : Ownership.of(cluster, view);
-        add(view.own(), false, own, previous);
-        for (Member peer : ownership.peers()) {
-            add(
-                    peer.record(),
-                    peer.state() == MemberState.DEAD,
-                    others.getOrDefault(peer.id(), List.of()),
-                    previous);
+        Node(NodeId id, List<NamedAddress> published) {
+            this.id = id;
+            this.published = published;
+            this.unhealthy =
+                    published.stream()
+                            .filter(it -> it.name().equals(NameEncoding.UNHEALTHY))
+                            .map(NamedAddress::address)
+                            .collect(Collectors.toUnmodifiableSet());
+        }
+
+        List<String> namesOf(IpAddress address) {
+            return published.stream()
+                    .filter(it -> it.address().equals(address))
+                    .map(NamedAddress::name)
+                    .toList();
         }
     }
 
-    private void add(
-            NodeRecord record,
-            boolean dead,
-            List<NamedAddress> published,
-            @Nullable NameTable previous) {
-        Node old = previous == null ? null : previous.nodes.get(record.id());
-        NodeNames names =
-                old != null && old.names.published().equals(published)
-                        ? old.names
-                        : new NodeNames(published);
-        nodes.put(
-                record.id(),
-                new Node(record.id(), NamedAddress.ofTitle(record.name()), dead, names));
+    private final Map<NodeId, Node> nodes = new HashMap<>();
+
+    /// By [NameEncoding#key]. `db.main` is also listed under `.main`.
+    private final Map<String, List<Entry>> index = new HashMap<>();
+
+    private NetworkMap map;
+    private List<NamedAddress> own = List.of();
+    private Map<NodeId, List<NamedAddress>> others = Map.of();
+
+    NameTable(NetworkMap map) {
+        this.map = map;
     }
 
-    @SuppressWarnings("ReferenceEquality") // each is replaced as a whole
-    boolean isBuiltFrom(
-            MembersView view, List<NamedAddress> own, Map<NodeId, List<NamedAddress>> others) {
-        return this.view == view && this.own == own && this.others == others;
+    /// Indexes the names of the nodes whose names have changed.
+    ///
+    /// @param nextOthers what other nodes publish; it counts only for addresses that they own
+    synchronized void update(
+            NetworkMap next,
+            List<NamedAddress> nextOwn,
+            Map<NodeId, List<NamedAddress>> nextOthers) {
+        boolean same = next.view() == map.view() && nextOwn == own && nextOthers == others;
+        map = next;
+        if (same) {
+            return;
+        }
+        own = nextOwn;
+        others = nextOthers;
+        Set<NodeId> gone = new HashSet<>(nodes.keySet());
+        set(map.own().id(), own);
+        gone.remove(map.own().id());
+        for (Member peer : map.peers()) {
+            set(peer.id(), others.getOrDefault(peer.id(), List.of()));
+            gone.remove(peer.id());
+        }
+        gone.forEach(this::remove);
+    }
+
+    private void set(NodeId id, List<NamedAddress> published) {
+        Node old = nodes.get(id);
+        if (old != null && old.published.equals(published)) {
+            return;
+        }
+        remove(id);
+        Node node = new Node(id, published);
+        nodes.put(id, node);
+        for (NamedAddress name : published) {
+            Entry entry = new Entry(node, name.address());
+            keys(name)
+                    .forEach(key -> index.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(entry));
+        }
+    }
+
+    private void remove(NodeId id) {
+        Node node = nodes.remove(id);
+        if (node == null) {
+            return;
+        }
+        for (String key : node.published.stream().flatMap(NameTable::keys).distinct().toList()) {
+            List<Entry> entries = entries(key);
+            entries.removeIf(it -> it.node == node);
+            if (entries.isEmpty()) {
+                index.remove(key);
+            }
+        }
+    }
+
+    private static Stream<String> keys(NamedAddress published) {
+        String name = published.name();
+        return IntStream.range(0, name.endsWith(NameEncoding.RESERVED) ? 1 : name.length())
+                .filter(at -> at == 0 || name.charAt(at) == '.')
+                .mapToObj(name::substring);
+    }
+
+    private List<Entry> entries(String key) {
+        return index.getOrDefault(key, List.of());
     }
 
     /// The IPv4 addresses of a name on the given networks, local ones first.
     ///
     /// @param withNodes whether a node's own name counts
-    List<IpAddress> find(String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        String key = NameEncoding.key(name);
-        List<IpAddress> found = new ArrayList<>();
+    synchronized List<IpAddress> find(
+            String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
+        List<Entry> found = new ArrayList<>();
         Rank best = Rank.ON_DEAD_NODE;
-        for (Node node : nodes.values()) {
-            for (IpAddress address : node.names.addresses(key)) {
-                boolean isNode = node.name.equals(name) && node.names.hasSingleName(address);
-                Rank rank = rank(node, address, isNode);
-                if ((isNode && !withNodes)
-                        || rank.compareTo(best) > 0
-                        || !counts(node, address, networks)) {
-                    continue;
-                }
-                if (rank != best) {
-                    found.clear();
-                    best = rank;
-                }
-                found.add(address);
+        for (Entry entry : entries(NameEncoding.key(name))) {
+            boolean isNode = isNode(entry, name);
+            Rank rank = rank(entry, isNode);
+            if ((isNode && !withNodes) || rank.compareTo(best) > 0 || !counts(entry, networks)) {
+                continue;
             }
+            if (rank != best) {
+                found.clear();
+                best = rank;
+            }
+            found.add(entry);
         }
-        return found;
+        found.sort(
+                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node.id));
+        return found.stream().map(Entry::address).toList();
     }
 
-    private static Rank rank(Node node, IpAddress address, boolean isNode) {
-        if (node.dead) {
+    private boolean isLocal(Entry entry) {
+        return entry.node.id.equals(map.own().id());
+    }
+
+    /// A Docker container with its node's name also has an ID, and so more than one name.
+    private boolean isNode(Entry entry, String name) {
+        String node = isLocal(entry) ? map.own().name() : map.name(entry.node.id);
+        return NamedAddress.ofTitle(node).equals(name)
+                && entry.node.namesOf(entry.address).size() == 1;
+    }
+
+    private Rank rank(Entry entry, boolean isNode) {
+        if (isOnDeadNode(entry)) {
             return Rank.ON_DEAD_NODE;
         }
         if (isNode) {
             return Rank.NODE;
         }
-        return node.names.isHealthy(address) ? Rank.HEALTHY : Rank.UNHEALTHY;
+        return entry.node.unhealthy.contains(entry.address) ? Rank.UNHEALTHY : Rank.HEALTHY;
     }
 
-    private boolean counts(Node node, IpAddress address, Predicate<ContainerNetwork> networks) {
-        boolean owns = node.id.equals(view.own().id()) || node.id.equals(ownership.owner(address));
-        return owns && networks.test(overlay.around(address));
+    private boolean isOnDeadNode(Entry entry) {
+        Member member = map.member(entry.node.id);
+        return member != null && member.state() == MemberState.DEAD;
     }
 
-    boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
-        for (Node node : nodes.values()) {
-            if (node.names.addressesUnder(name).anyMatch(it -> counts(node, it, networks))) {
-                return true;
-            }
-        }
-        return false;
+    private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {
+        return (isLocal(entry) || entry.node.id.equals(map.owner(entry.address)))
+                && networks.test(map.cluster().network().around(entry.address));
+    }
+
+    synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
+        return entries("." + name).stream().anyMatch(it -> counts(it, networks));
     }
 
     /// The name of the container or node with this address; null if there is none.
-    @Nullable String nameOf(IpAddress address) {
-        Node owner =
-                nodes.get(Objects.requireNonNullElse(ownership.owner(address), view.own().id()));
-        return owner == null ? null : owner.names.titleOf(address);
+    synchronized @Nullable String nameOf(IpAddress address) {
+        Node owner = nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
+        return owner == null ? null : NameEncoding.title(owner.namesOf(address));
     }
 
     /// The containers on these networks whose names are about to arrive.
-    Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
-        Set<IpAddress> found = new HashSet<>();
-        for (Node node : nodes.values()) {
-            for (IpAddress address : node.names.startingAddresses()) {
-                if (!node.dead && counts(node, address, networks)) {
-                    found.add(address);
-                }
-            }
-        }
-        return found;
+    synchronized Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
+        return entries(NameEncoding.STARTING).stream()
+                .filter(it -> !isOnDeadNode(it) && counts(it, networks))
+                .map(Entry::address)
+                .collect(Collectors.toSet());
     }
 }

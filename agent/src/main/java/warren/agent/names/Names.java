@@ -3,29 +3,26 @@ package warren.agent.names;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import warren.agent.config.Ipv6Answers;
-import warren.agent.container.Container;
 import warren.agent.dns.DnsListeners;
 import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
-import warren.agent.member.MembersView;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ClusterContainer;
 import warren.control.Finding;
-import warren.control.Step;
 import warren.net.IpAddress;
 
 /// Service discovery: publishes the names of this node's containers and resolves names for them.
-/// [#update] runs on the reconcile loop; the other methods are thread-safe.
+/// [#serve] runs on the reconcile loop; the other methods are thread-safe.
 public final class Names implements AutoCloseable {
     /// The domain of all containers and nodes. `internal` is reserved for private use.
     public static final String DOMAIN = "warren.internal";
@@ -35,21 +32,21 @@ public final class Names implements AutoCloseable {
     public static final String SEARCH_DOMAIN = "short." + DOMAIN;
 
     private final Host host;
-    private final ClusterDescriptor cluster;
+    private final LiveMap map;
     private final GossipLoop gossip;
     private final LiveDirectory directory = new LiveDirectory();
     private final DnsListeners listeners;
     private final QueryCounter queries;
 
     private volatile LocalNames local = LocalNames.NONE;
-    private volatile @Nullable NameTable table;
+    private final NameTable table;
 
-    public Names(Host host, ClusterDescriptor cluster, GossipLoop gossip, Ipv6Answers ipv6)
-            throws IOException {
+    public Names(Host host, LiveMap map, GossipLoop gossip, Ipv6Answers ipv6) throws IOException {
         this.host = host;
-        this.cluster = cluster;
+        this.map = map;
+        this.table = new NameTable(map.get());
         this.gossip = gossip;
-        Zone zone = new Zone(cluster, ipv6, new Random());
+        Zone zone = new Zone(map.get().cluster(), ipv6, new Random());
         this.queries = new QueryCounter(new Resolver(zone, directory, Resolver.MAX_DELAY));
         this.listeners = host.openDns(queries);
     }
@@ -59,39 +56,42 @@ public final class Names implements AutoCloseable {
         return queries.counts();
     }
 
-    /// Publishes and serves these containers, whose links have their addresses by now.
-    ///
-    /// @param address the node's own in the overlay network; null while it has none
-    public void update(Collection<Container> containers, @Nullable IpAddress address) {
-        String name = NamedAddress.ofTitle(gossip.view().own().name());
+    /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
+    public synchronized void publish() {
+        NetworkMap now = map.get();
+        String name = NamedAddress.ofTitle(now.own().name());
+        IpAddress address = now.local().addresses().host();
         NamedAddress self =
                 address != null && NamedAddress.isName(name)
                         ? new NamedAddress(name, address)
                         : null;
-        LocalNames next = local.next(cluster.network(), containers, self, host.nanoTime());
+        LocalNames next =
+                local.next(
+                        now.cluster().network(), now.local().containers(), self, host.nanoTime());
         local = next;
-        gossip.publishNames(next.published()); // each time, because a busy loop may drop it
-        listeners.serve(containers);
+        gossip.names().publish(next.published()); // each time, because a busy loop may drop it
+    }
+
+    /// Publishes the map's containers and answers their queries. Their links must be configured.
+    public void serve() {
+        publish();
+        listeners.serve(map.get().local().containers());
     }
 
     private final class LiveDirectory implements Resolver.Directory {
-        /// Rebuilt by the first query after a change.
+        /// Updated by the first query after a change.
         @Override
         public NameTable table() {
-            MembersView view = gossip.view();
-            List<NamedAddress> own = local.published();
-            Map<NodeId, List<NamedAddress>> others = gossip.names();
-            NameTable current = table;
-            if (current == null || !current.isBuiltFrom(view, own, others)) {
-                current = new NameTable(cluster, view, own, others, current);
-                table = current;
+            synchronized (table) { // so that older inputs never replace newer ones
+                Map<NodeId, List<NamedAddress>> others = gossip.names().all();
+                table.update(map.get(), local.published(), others);
             }
-            return current;
+            return table;
         }
 
         @Override
         public Scope scope(List<IpAddress> client) {
-            return local.scope(cluster.network(), client);
+            return local.scope(map.get().cluster().network(), client);
         }
 
         @Override
@@ -101,7 +101,7 @@ public final class Names implements AutoCloseable {
 
         @Override
         public boolean isSynchronized() {
-            return gossip.areNamesCurrent();
+            return gossip.names().isCurrent();
         }
     }
 
@@ -111,8 +111,8 @@ public final class Names implements AutoCloseable {
     }
 
     public List<ClusterContainer> containers() {
-        return new ContainerList(cluster, gossip.networks().table())
-                .of(gossip.view(), local, gossip.names());
+        return new ContainerList(map.get(), gossip.networks().table())
+                .of(local, gossip.names().all());
     }
 
     /// What keeps containers from resolving names, one sentence each.
@@ -123,7 +123,7 @@ public final class Names implements AutoCloseable {
                     ProblemCode.DNS_FAILED.of(
                             cause, "the agent retries; if it persists, restart the container"));
         }
-        int unnamed = gossip.omittedNames();
+        int unnamed = gossip.names().omitted();
         if (unnamed > 0) {
             all.add(
                     ProblemCode.RECORD_FULL.of(
@@ -135,8 +135,8 @@ public final class Names implements AutoCloseable {
     }
 
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.
-    public List<Step> check() {
-        return new DnsCheck(gossip.view().own().name(), listeners).run(local);
+    public List<CheckResult> check() {
+        return new DnsCheck(listeners).run(local);
     }
 
     /// To be called when the reconcile loop has ended.

@@ -14,6 +14,7 @@ import warren.agent.api.AgentApi;
 import warren.agent.api.CniResponse;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
+import warren.agent.diagnostics.LocalHealth;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.Kernel;
@@ -96,7 +97,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Resumes the node if this machine was one, and starts the check of the state directory.
     public void start() {
         tryToResume();
-        serveMetrics();
+        metricsListener.open();
         if (joined == null && startProblem == null) {
             LOG.log(Level.INFO, "not a node yet, waiting for init or join");
         }
@@ -121,17 +122,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
             node.parts().joinServer.open(config.joinPort());
             node.parts().pendingDialer.poll();
         }
-        serveMetrics();
+        metricsListener.open();
         nextCheckNanos = host.nanoTime() + CHECK_PERIOD.toNanos();
         return nextCheckNanos;
     }
 
-    private void serveMetrics() {
-        metricsListener.open();
-        JoinedNode node = joined;
-        if (node != null) {
-            node.parts().health.setMetricsProblem(metricsListener.problem());
-        }
+    private void adopt(JoinedNode node) {
+        node.parts().health.addSingle(LocalHealth.Check.STATE, () -> stateProblem);
+        node.parts().health.addSingle(LocalHealth.Check.AGENT, metricsListener::problem);
+        joined = node;
     }
 
     private void noteState(@Nullable Finding problem) {
@@ -139,10 +138,6 @@ public final class Daemon implements AgentApi, AutoCloseable {
             LOG.log(Level.WARNING, "{0}", problem.line());
         }
         stateProblem = problem;
-        JoinedNode node = joined;
-        if (node != null) {
-            node.parts().health.setStateProblem(problem);
-        }
     }
 
     private void tryToResume() {
@@ -201,7 +196,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         SavedNode node = prepared.node();
         long previousStart = Instance.startedAt(saved.own().content().instance());
         JoinedNode resumed = JoinedNode.start(host, config, prepared, files);
-        joined = resumed;
+        adopt(resumed);
         resumed.startedBefore(previousStart);
         LOG.log(
                 Level.INFO,
@@ -219,7 +214,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Membership join(JoinRequest request) throws IOException {
         JoinedNode present = joined;
-        if (present != null && new RepeatedJoin(present).run(request)) {
+        if (present != null && present.parts().repeatedJoin.run(request)) {
             return present.membership().withAlreadyMember();
         }
         return createNode(
@@ -298,8 +293,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         unanswered = null;
         joinFailure = null;
         stateProblem = null;
-        node.parts().health.setMetricsProblem(metricsListener.problem());
-        joined = node;
+        adopt(node);
         if (created.welcome() == null) {
             node.settle();
         } else {
@@ -409,11 +403,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
-            stateLoop.stop(CHECK_PERIOD);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        stateLoop.stop(CHECK_PERIOD);
         metricsListener.close();
         JoinedNode node = joined;
         if (node != null) {

@@ -4,7 +4,7 @@ package warren.agent.node;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.path.PublicAddresses;
+import warren.agent.peer.PublicAddresses;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
 import warren.control.Problem;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Attacher;
 import warren.agent.container.Container;
-import warren.agent.diagnostics.Assessment;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
@@ -36,30 +35,26 @@ final class JoinedNode implements AutoCloseable {
     /// Several gossip probes, each of which a reachable peer answers.
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final NodeParts parts;
-    private final NodeApiHandler api;
+    private final NodeComponents parts;
 
     private @Nullable Closeable events;
     private volatile long instance;
 
-    private JoinedNode(NodeParts parts) {
+    private JoinedNode(NodeComponents parts) {
         this.parts = parts;
-
-        this.api = new NodeApiHandler(parts);
     }
 
     /// What the API asks of this node.
     NodeApiHandler api() {
-        return api;
+        return parts.api;
     }
 
-    NodeParts parts() {
+    NodeComponents parts() {
         return parts;
     }
 
     Status status() {
-        Assessment health = parts.diagnostics.health().assess();
-        return parts.report.status(health.findings(), health.count(), parts.keyRotation.status());
+        return parts.report.status(parts.diagnostics.health().assess(), parts.keyRotation.status());
     }
 
     /// Starts a node whose files are saved.
@@ -74,14 +69,14 @@ final class JoinedNode implements AutoCloseable {
         JoinedNode joined = make(host, config, node, files);
         joined.instance = restart.instance();
         if (node.own().content().instance() != restart.instance()) {
-            joined.parts.gossip.deferNames();
+            joined.parts.gossip.names().deferUntilNewRecord();
         }
         try {
             joined.events = host.watch(joined.parts::kernelChanged);
             joined.parts.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
             joined.parts.joinServer.open(config.joinPort());
-            joined.parts.prober.start();
+            joined.parts.paths.start();
             joined.parts.secretRotator.start();
         } catch (IOException e) {
             try {
@@ -112,7 +107,7 @@ final class JoinedNode implements AutoCloseable {
         Attacher attacher = null;
         try {
             attacher = host.openAttacher();
-            return new JoinedNode(new NodeParts(host, config, node, files, kernel, attacher));
+            return new JoinedNode(new NodeComponents(host, config, node, files, kernel, attacher));
         } catch (IOException e) {
             if (attacher != null) {
                 attacher.close();
@@ -128,31 +123,17 @@ final class JoinedNode implements AutoCloseable {
     public void close() throws IOException {
         try (parts.kernel;
                 parts.attacher;
-                Closeable _ = stopping(parts.prober::stop);
-                Closeable _ = stopping(parts.gossip::stop);
-                Closeable _ = stopping(parts.secretRotator::stop);
+                Closeable _ = parts.paths::stop;
+                Closeable _ = parts.gossip::stop;
+                Closeable _ = parts.secretRotator::stop;
                 parts.names;
-                Closeable _ = stopping(parts.reconciler::stop);
+                Closeable _ = parts.reconciler::stop;
                 Closeable _ = events;
                 parts.joinServer;
                 parts.diagnostics;
                 parts.docker) {
             LOG.log(Level.DEBUG, "node stops");
         }
-    }
-
-    private interface Stoppable {
-        void run() throws InterruptedException;
-    }
-
-    private static Closeable stopping(Stoppable loop) {
-        return () -> {
-            try {
-                loop.run();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        };
     }
 
     /// Reports when an earlier agent of this node started.
@@ -199,7 +180,7 @@ final class JoinedNode implements AutoCloseable {
     ///
     /// @return false if there are peers to tell and none was in contact
     boolean leave(boolean force) throws IOException {
-        List<Container> attached = parts.reconciler.attached();
+        List<Container> attached = parts.containers();
         if (!attached.isEmpty() && !force) {
             throw new RefusedException(
                     new Problem(
@@ -214,7 +195,7 @@ final class JoinedNode implements AutoCloseable {
         parts.docker.leave(force);
         parts.cni.leave();
         parts.attachments.detachAll(attached.stream().map(Container::name).toList());
-        stopping(parts.secretRotator::stop).close();
+        parts.secretRotator.stop();
         boolean reached = !hasPeers() || awaitContact();
         parts.gossip.leave();
         try {
@@ -222,7 +203,7 @@ final class JoinedNode implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        parts.prober.endRelay();
+        parts.paths.stopRelay();
         return reached;
     }
 

@@ -2,17 +2,29 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.InvitationApi;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
+import warren.agent.cni.CniEngine;
 import warren.agent.diagnostics.AddressTable;
+import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.LaggingNodes;
 import warren.agent.diagnostics.NodeLookup;
+import warren.agent.diagnostics.StatusReport;
 import warren.agent.diagnostics.TrustMismatches;
-import warren.cluster.node.HostPort;
+import warren.agent.engine.DockerEngine;
+import warren.agent.host.Loop;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.Rejoiner;
+import warren.agent.names.Names;
+import warren.agent.reconcile.Attachments;
+import warren.agent.reconcile.KeyRotation;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.TrustedSubnets;
+import warren.cluster.join.JoinToken;
 import warren.cluster.node.Member;
 import warren.cluster.store.PendingPeer;
 import warren.control.AddressReport;
@@ -44,112 +56,116 @@ import warren.control.WhyRequest;
 import warren.net.IpPrefix;
 
 /// Answers what the API asks of a node. Thread-safe.
-public final class NodeApiHandler implements NodeApi {
-    private final NodeParts parts;
-
-    NodeApiHandler(NodeParts parts) {
-        this.parts = parts;
-    }
+public record NodeApiHandler(
+        LiveMap map,
+        GossipLoop gossip,
+        Rejoiner rejoiner,
+        Reconciler reconciler,
+        KeyRotation keyRotation,
+        TrustedSubnets trusted,
+        NodeEndpoints ownEndpoints,
+        Attachments attachments,
+        Names names,
+        DockerEngine docker,
+        CniEngine cni,
+        StatusReport report,
+        Diagnostics diagnostics,
+        Loop.Work<JoinToken> joinToken,
+        InvitationApi invitations,
+        NetworkApi networks)
+        implements NodeApi {
 
     @Override
     public SecretStatus secret() {
-        return parts.report.secret();
+        return report.secret();
     }
 
     @Override
     public List<LaggingNode> laggingNodes() {
-        return LaggingNodes.of(parts.gossip.keyring(), parts.gossip.view());
+        return LaggingNodes.of(gossip.keyring(), gossip.view());
     }
 
     @Override
     public SecretStatus rotate() throws IOException {
-        requireMember();
-        parts.gossip.rotate();
-        return parts.report.secret();
+        rejoiner.requireMember();
+        gossip.secrets().rotate();
+        return report.secret();
     }
 
     @Override
     public KeyStatus key() {
-        return parts.keyRotation.status();
+        return keyRotation.status();
     }
 
     @Override
     public KeyStatus rotateKey() throws IOException {
-        requireMember();
+        rejoiner.requireMember();
         KeyStatus requested =
-                parts.reconciler.ask(
+                reconciler.call(
                         () -> {
-                            parts.keyRotation.request();
+                            keyRotation.request();
                             return key();
                         });
-        parts.reconciler.wake();
+        reconciler.wake();
         return requested;
-    }
-
-    /// Whoever is out would draw a secret for itself alone.
-    void requireMember() throws RefusedException {
-        String exclusionReason = parts.rejoiner.exclusionReason();
-        if (exclusionReason != null) {
-            throw new RefusedException(new Problem(exclusionReason, null));
-        }
     }
 
     @Override
     public Endpoints endpoints() {
-        return new NodeEndpoints(parts).current();
+        return ownEndpoints.current();
     }
 
     @Override
     public Endpoints endpoints(EndpointRequest request) throws IOException {
-        return new NodeEndpoints(parts).replace(request.endpoints());
+        return ownEndpoints.replace(request.endpoints());
     }
 
     @Override
     public Trust trust() {
-        List<IpPrefix> subnets = parts.trusted.all();
+        List<IpPrefix> subnets = trusted.all();
         return new Trust(
                 subnets.stream().map(IpPrefix::toString).toList(),
-                TrustMismatches.without(subnets, parts.gossip.view()));
+                TrustMismatches.without(subnets, gossip.view()));
     }
 
     @Override
     public Trust trust(TrustRequest request) throws IOException {
-        parts.reconciler.trust(request);
-        parts.reconciler.passNow();
+        reconciler.trust(request);
+        reconciler.passNow();
         return trust();
     }
 
     @Override
     public NodeRef evict(NodeRequest request) throws IOException {
-        requireMember();
+        rejoiner.requireMember();
         PendingPeer pending = pendingPeer(request);
         if (pending != null) {
-            parts.gossip.evict(pending.id(), pending.name());
+            gossip.secrets().evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
         }
         Member member = named(request.node());
-        parts.gossip.evict(member.id(), member.record().name());
-        parts.reconciler.passNow();
+        gossip.secrets().evict(member.id(), member.record().name());
+        reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
     }
 
     @Override
     public NodeRef forget(NodeRequest request) throws IOException {
         PendingPeer pending = pendingPeer(request);
-        if (pending != null && parts.gossip.forget(pending.id())) {
+        if (pending != null && gossip.forget(pending.id())) {
             return new NodeRef(pending.name(), pending.id().toString());
         }
         Member member = named(request.node());
-        if (!parts.gossip.forget(member.id())) {
+        if (!gossip.forget(member.id())) {
             throw notDead(member);
         }
-        parts.reconciler.passNow();
+        reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
     }
 
     /// Only by its full ID, which `status` prints: a current member may have the same name.
     private @Nullable PendingPeer pendingPeer(NodeRequest request) {
-        return parts.gossip.pendingPeers().stream()
+        return gossip.pendingPeers().stream()
                 .filter(peer -> peer.id().toString().equals(request.node()))
                 .findFirst()
                 .orElse(null);
@@ -173,85 +189,70 @@ public final class NodeApiHandler implements NodeApi {
 
     @Override
     public List<PeerStatus> peers() {
-        return parts.report.peers();
+        return report.peers();
     }
 
     @Override
     public List<ClusterContainer> containers() {
-        return parts.names.containers();
+        return names.containers();
     }
 
     @Override
     public Explanation why(WhyRequest request) throws IOException {
-        return parts.diagnostics.why(request);
+        return diagnostics.why(request);
     }
 
     @Override
     public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-        return parts.diagnostics.matrix(request);
+        return diagnostics.matrix(request);
     }
 
     @Override
     public PingReport ping(NodeRequest request) throws IOException {
-        return parts.diagnostics.ping(request.node());
+        return diagnostics.ping(request.node());
     }
 
     @Override
     public Explanation doctor() throws IOException {
-        return parts.diagnostics.doctor();
+        return diagnostics.doctor();
     }
 
     @Override
     public AddressReport addresses() {
-        return AddressTable.of(
-                parts.node.cluster(), parts.gossip.view(), parts.reconciler.addressUse());
+        return new AddressTable(map.get()).report(true);
     }
 
     @Override
     public Attachment attach(AttachRequest request) throws IOException {
-        return parts.attachments.attach(request);
+        return attachments.attach(request);
     }
 
     @Override
     public Detachment detach(DetachRequest request) throws IOException {
-        return new Detachment(parts.attachments.detach(request.name()));
+        return new Detachment(attachments.detach(request.name()));
     }
 
     @Override
     public DockerNetwork docker(boolean enabled) throws IOException {
-        return enabled ? parts.docker.enable() : parts.docker.disable();
+        return enabled ? docker.enable() : docker.disable();
     }
 
     @Override
     public CniSetup cni(boolean enabled) throws IOException {
-        return enabled ? parts.cni.enable() : parts.cni.disable();
+        return enabled ? cni.enable() : cni.disable();
     }
 
     @Override
     public Token token() throws IOException {
-        List<HostPort> fallbacks = new ArrayList<>(parts.reconciler.localSeeds());
-        // The first seed is the address given to `join --via`, if any.
-        parts.settings.current().seeds().stream().limit(1).forEach(fallbacks::add);
-        return new Token(parts.joinServer.token(fallbacks).encode());
-    }
-
-    @Override
-    public InvitationApi invitations() {
-        return parts.invitations;
-    }
-
-    @Override
-    public NetworkApi networks() {
-        return parts.networks;
+        return new Token(joinToken.run().encode());
     }
 
     /// Repeating the eviction of `Web` must not remove `web`.
     private Member named(String wanted) throws RefusedException {
         boolean evicted =
-                parts.gossip.keyring().evictions().stream()
-                        .anyMatch(it -> it.name().equals(wanted));
+                gossip.keyring().evictions().stream().anyMatch(it -> it.name().equals(wanted));
         return evicted
-                ? NodeLookup.findExactly(wanted, parts.gossip.view())
-                : NodeLookup.find(wanted, parts.gossip.view());
+                ? NodeLookup.findExactly(wanted, gossip.view())
+                : NodeLookup.find(wanted, gossip.view());
     }
 }

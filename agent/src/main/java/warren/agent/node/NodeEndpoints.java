@@ -5,6 +5,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.member.GossipLoop;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.store.SettingsFile;
+import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
@@ -17,23 +21,22 @@ import warren.control.text.UserText;
 import warren.net.IpPrefix;
 
 /// Validates, shows and changes the endpoints that an operator configures. Thread-safe.
-final class NodeEndpoints {
-    private final NodeParts parts;
-
-    NodeEndpoints(NodeParts parts) {
-        this.parts = parts;
-    }
+record NodeEndpoints(
+        GossipLoop gossip,
+        Reconciler reconciler,
+        SettingsFile settings,
+        ClusterDescriptor cluster,
+        int tunnelPort) {
 
     Endpoints current() {
         return new Endpoints(
-                texts(parts.settings.current().endpoints()),
-                texts(parts.gossip.view().own().content().endpoints()));
+                texts(settings.current().endpoints()),
+                texts(gossip.view().own().content().endpoints()));
     }
 
     Endpoints replace(List<String> texts) throws IOException {
-        List<HostPort> endpoints =
-                parse(texts, parts.config.tunnelPort()).stream().distinct().toList();
-        List<IpPrefix> overlay = NodeAddress.inside(parts.node.cluster());
+        List<HostPort> endpoints = parse(texts, tunnelPort).stream().distinct().toList();
+        List<IpPrefix> overlay = NodeAddress.inside(cluster);
         for (HostPort each : endpoints) {
             if (each.isLiteral() && overlay.stream().anyMatch(it -> it.contains(each.address()))) {
                 throw new RefusedException(
@@ -42,20 +45,20 @@ final class NodeEndpoints {
                                 "use an underlay address"));
             }
         }
-        parts.reconciler.change(() -> save(endpoints));
-        parts.reconciler.passNow();
-        NodeRecord _ = parts.gossip.recordAbove(0); // waits for the record that the pass queued
+        reconciler.run(() -> save(endpoints));
+        reconciler.passNow();
+        NodeRecord _ = gossip.recordAbove(0); // waits for the record that the pass queued
         return current();
     }
 
     private void save(List<HostPort> endpoints) throws IOException {
-        int excess = RecordBudget.excess(parts.gossip.wanted().withEndpoints(endpoints));
+        int excess = RecordBudget.excess(gossip.wanted().withEndpoints(endpoints));
         if (excess > 0 && !endpoints.isEmpty()) {
             throw new RefusedException(
                     new Problem(
                             RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY));
         }
-        parts.settings.save(parts.settings.current().withEndpoints(endpoints));
+        settings.save(settings.current().withEndpoints(endpoints));
     }
 
     private static List<String> texts(List<HostPort> endpoints) {

@@ -14,8 +14,8 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.RangeCheck;
 import warren.agent.kernel.Snapshot;
+import warren.agent.map.LocalEndpoints;
 import warren.agent.member.JoinDialer;
-import warren.agent.path.Paths;
 import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
@@ -290,11 +290,12 @@ final class NodeMaker {
     private NodeContent content(NodeSettings settings, Keys keys, ClusterId cluster, int secretTag)
             throws RefusedException {
         List<HostPort> endpoints =
-                Paths.announced(
-                        settings.endpoints(),
-                        new HostNetwork(snapshot),
-                        List.of(NodeAddress.nodes(cluster), NodeAddress.containers(cluster)),
-                        config.tunnelPort());
+                new LocalEndpoints(
+                                settings.endpoints(),
+                                List.of(
+                                        NodeAddress.nodes(cluster),
+                                        NodeAddress.containers(cluster)))
+                        .of(new HostNetwork(snapshot), config.tunnelPort());
         NodeContent content;
         try {
             content =

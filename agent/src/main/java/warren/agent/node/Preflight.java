@@ -6,18 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import warren.agent.config.AgentConfig;
-import warren.agent.diagnostics.CheckResult;
 import warren.agent.diagnostics.DoctorReport;
-import warren.agent.diagnostics.NftablesCheck;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
-import warren.control.Step;
 import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.
@@ -32,7 +30,7 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
         report.add(new CheckResult("agent", "running, and not in a cluster", known));
         try (PacketFilter filter = host.openFilter(config.runDirectory());
                 Kernel kernel = host.openKernel()) {
-            NftablesCheck.run(filter, report);
+            report.testNftables(filter);
             report.add(wireguard());
             Snapshot snapshot = kernel.snapshot();
             port(
@@ -56,9 +54,8 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
                                             "add one, or pass --endpoint to `warren init` or `warren join`")
                                     : null));
         }
-        report.note(
-                Step.unknown(
-                        report.node(),
+        report.add(
+                CheckResult.inconclusive(
                         "firewall",
                         "not tested until the node runs; with ufw, run `ufw allow Warren`"));
         return report.finish("this host is ready for `warren init` or `warren join`");
@@ -83,9 +80,9 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
     private static void port(DoctorReport report, ProblemCode code, String about, PortTest test) {
         try {
             test.run();
-            report.note(Step.good(report.node(), about, "no other program uses the port"));
+            report.add(CheckResult.passed(about, "no other program uses the port"));
         } catch (IOException e) {
-            report.add(code, Step.bad(report.node(), about, String.valueOf(e.getMessage())));
+            report.add(CheckResult.failed(about, code, String.valueOf(e.getMessage())));
         }
     }
 }

@@ -5,13 +5,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.invitation.Redeemer;
+import warren.agent.member.GossipLoop;
 import warren.agent.member.JoinDialer;
 import warren.agent.member.Rejoiner;
+import warren.agent.reconcile.Reconciler;
 import warren.agent.store.NodeSettings;
+import warren.agent.store.SettingsFile;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinToken;
@@ -26,27 +30,26 @@ import warren.control.RefusedException;
 
 /// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
 /// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
-final class RepeatedJoin {
+record RepeatedJoin(
+        ClusterId cluster,
+        GossipLoop gossip,
+        Rejoiner rejoiner,
+        Reconciler reconciler,
+        SettingsFile settings,
+        int tunnelPort,
+        BooleanSupplier overlapAllowed) {
     /// @param issuer null for a token
     private record Target(ClusterId cluster, List<HostPort> seeds, @Nullable NodeId issuer) {}
-
-    private final JoinedNode node;
-    private final NodeParts parts;
-
-    RepeatedJoin(JoinedNode node) {
-        this.node = node;
-        this.parts = node.parts();
-    }
 
     /// Returns false if the request is for another cluster, or is a token that leads to no missing
     /// peer.
     boolean run(JoinRequest request) throws IOException {
         Target target = target(request.token());
-        if (!target.cluster().equals(parts.node.cluster().id())) {
+        if (!target.cluster().equals(cluster)) {
             return false;
         }
         List<HostPort> seeds = new ArrayList<>(JoinSeeds.of(request.via(), target.seeds()));
-        seeds.removeAll(Rejoiner.addresses(parts.gossip.view().own()));
+        seeds.removeAll(Rejoiner.addresses(gossip.view().own()));
         NodeId issuer = target.issuer();
         if (issuer == null) {
             return withToken(request, seeds);
@@ -59,11 +62,11 @@ final class RepeatedJoin {
             throws IOException {
         requireSameSettings(request);
         boolean connected =
-                issuer.equals(parts.node.identity().id()) || alivePeers().contains(issuer);
+                issuer.equals(gossip.view().own().id()) || alivePeers().contains(issuer);
         if (!seeds.isEmpty() && (request.via() != null || !connected)) {
             reconnect(seeds, issuer);
         }
-        node.api().requireMember();
+        rejoiner.requireMember();
     }
 
     /// A token names no node, so any missing peer is a reason to try its addresses.
@@ -74,12 +77,12 @@ final class RepeatedJoin {
         requireSameSettings(request);
         Set<NodeId> connected = alivePeers();
         NodeId responder = reconnect(seeds, null);
-        node.api().requireMember();
+        rejoiner.requireMember();
         return request.via() != null || !connected.contains(responder);
     }
 
     private Set<NodeId> alivePeers() {
-        return parts.gossip.view().members().stream()
+        return gossip.view().members().stream()
                 .filter(it -> it.state() == MemberState.ALIVE)
                 .map(Member::id)
                 .collect(Collectors.toSet());
@@ -96,29 +99,25 @@ final class RepeatedJoin {
     }
 
     private boolean isAnyPeerMissing() {
-        return parts.gossip.view().members().stream()
+        return gossip.view().members().stream()
                 .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
     }
 
     /// These options take effect only on a new node, so they must match what this one has.
     private void requireSameSettings(JoinRequest request) throws RefusedException {
-        NodeSettings settings = parts.settings.current();
-        if (request.name() != null && !request.name().equals(settings.name())) {
+        NodeSettings saved = settings.current();
+        if (request.name() != null && !request.name().equals(saved.name())) {
             throw refused(
-                    "as " + settings.name() + ", and a node cannot be renamed",
+                    "as " + saved.name() + ", and a node cannot be renamed",
                     "omit --name; another name takes `warren leave` and a new join");
         }
-        List<HostPort> endpoints =
-                NodeEndpoints.parse(request.endpoints(), parts.config.tunnelPort());
-        if (!endpoints.isEmpty()
-                && !Set.copyOf(endpoints).equals(Set.copyOf(settings.endpoints()))) {
+        List<HostPort> endpoints = NodeEndpoints.parse(request.endpoints(), tunnelPort);
+        if (!endpoints.isEmpty() && !Set.copyOf(endpoints).equals(Set.copyOf(saved.endpoints()))) {
             throw refused(
                     "with other endpoints",
                     "omit --endpoint, and change them with `warren endpoint --set`");
         }
-        if (request.allowOverlap()
-                && !parts.files.isOverlapAllowed()
-                && !parts.config.services().allowOverlap()) {
+        if (request.allowOverlap() && !overlapAllowed.getAsBoolean()) {
             throw refused(
                     "without --allow-overlap",
                     "omit it, set `allow-overlap = on` in agent.conf and restart the agent");
@@ -134,16 +133,16 @@ final class RepeatedJoin {
             throws IOException {
         JoinDialer.Welcome welcome;
         try {
-            welcome = parts.rejoiner.joinAt(seeds, issuer);
+            welcome = rejoiner.joinAt(seeds, issuer);
         } catch (JoinDialer.NotJoinedException e) {
-            node.api().requireMember();
-            if (issuer != null && parts.settings.current().seeds().containsAll(seeds)) {
+            rejoiner.requireMember();
+            if (issuer != null && settings.current().seeds().containsAll(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
             throw new RefusedException(failure(e));
         }
-        parts.reconciler.change(() -> saveSeeds(seeds));
-        parts.reconciler.awaitTunnel(welcome.joined().responder());
+        reconciler.run(() -> saveSeeds(seeds));
+        reconciler.awaitTunnel(welcome.joined().responder());
         return welcome.joined().responder().id();
     }
 
@@ -159,15 +158,14 @@ final class RepeatedJoin {
 
     /// No record may advertise an address given with `--via`, so recovery needs it after a restart.
     private void saveSeeds(List<HostPort> seeds) throws IOException {
-        NodeSettings old = parts.settings.current();
+        NodeSettings old = settings.current();
         List<HostPort> merged =
                 Stream.concat(seeds.stream(), old.seeds().stream())
                         .distinct()
                         .limit(JoinToken.MAX_SEEDS)
                         .toList();
         if (!merged.equals(old.seeds())) {
-            parts.settings.save(
-                    new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
+            settings.save(new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
         }
     }
 }

@@ -122,6 +122,12 @@ public enum ProblemCode {
         return new Finding(label(), cause, remedy, null, null);
     }
 
+    /// @param line the cause, a semicolon and the remedy
+    public Finding parse(String line) {
+        String[] parts = line.split("; ", 2);
+        return of(parts[0], parts.length == 2 ? parts[1] : "check `journalctl -u warren`");
+    }
+
     public boolean matches(Finding finding) {
         return label().equals(finding.code());
     }

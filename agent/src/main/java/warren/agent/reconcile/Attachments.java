@@ -21,7 +21,7 @@ import warren.agent.container.Lease;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.member.GossipLoop;
+import warren.agent.map.LiveMap;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
@@ -49,14 +49,16 @@ public final class Attachments {
     private static final int DETACH_BATCH = 64;
 
     private final Host host;
-    private final GossipLoop gossip;
+    private final LiveMap map;
+    private final ContainerStep step;
     private final Containers containers;
     private final Reconciler reconciler;
 
-    public Attachments(Host host, GossipLoop gossip, Containers containers, Reconciler reconciler) {
+    public Attachments(Host host, LiveMap map, ContainerStep step, Reconciler reconciler) {
         this.host = host;
-        this.gossip = gossip;
-        this.containers = containers;
+        this.map = map;
+        this.step = step;
+        this.containers = step.containers();
         this.reconciler = reconciler;
     }
 
@@ -76,12 +78,12 @@ public final class Attachments {
                                         netns,
                                         ifname,
                                         address,
-                                        reconciler.selectedPaths().mtu()));
+                                        map.get().mtu()));
         return new Attachment(
                 name,
                 container.address().toString(),
                 NodeNetwork.GATEWAY_IPV4.toString(),
-                reconciler.selectedPaths().mtu());
+                map.get().mtu());
     }
 
     /// Reserves an address for a container that is about to be plugged in; waits where a claim must
@@ -98,7 +100,7 @@ public final class Attachments {
     public ContainerLink attachLink(
             String name, ContainerNames names, Path netns, String ifname, IpAddress address)
             throws IOException {
-        return reconciler.ask(
+        return call(
                 () -> {
                     Container container =
                             attachLink(
@@ -109,7 +111,7 @@ public final class Attachments {
                                                     netns,
                                                     ifname,
                                                     address,
-                                                    reconciler.selectedPaths().mtu()));
+                                                    map.get().mtu()));
                     try {
                         return containers.requireLink(container);
                     } catch (IOException e) {
@@ -121,25 +123,25 @@ public final class Attachments {
 
     /// Refuses a path that leads to no container's network namespace.
     public void requireNamespace(Path netns) throws IOException {
-        reconciler.change(() -> containers.requireNamespace(netns));
+        run(() -> containers.requireNamespace(netns));
     }
 
     /// Whether a container of this name is attached, and its namespace still there.
     public boolean isAttached(String name) throws IOException {
-        return reconciler.attached().stream().anyMatch(it -> it.name().equals(name))
-                && reconciler.ask(() -> containers.isAttached(name));
+        return map.get().local().containers().stream().anyMatch(it -> it.name().equals(name))
+                && call(() -> containers.isAttached(name));
     }
 
     /// The container's end of its pair, as it is now; null if there is none.
     public @Nullable ContainerLink link(String name) throws IOException {
-        return reconciler.ask(() -> Optional.ofNullable(containers.link(name))).orElse(null);
+        return call(() -> Optional.ofNullable(containers.link(name))).orElse(null);
     }
 
     /// Says why others do not reach an attached container; null if nothing is known of that.
     public @Nullable String isolation(String name) throws IOException {
-        for (AddressPlan.Conflict conflict : reconciler.addressUse().conflicts()) {
+        for (AddressPlan.Conflict conflict : map.get().local().addresses().conflicts()) {
             if (conflict.container().equals(name)) {
-                return reconciler.ask(
+                return call(
                         () -> AddressUse.describe(conflict, members(), containers::titled).line());
             }
         }
@@ -148,12 +150,12 @@ public final class Attachments {
 
     /// Refuses while there is no tunnel to plug containers in to.
     public void requireReady() throws IOException {
-        reconciler.change(this::requireTunnel);
+        run(this::requireTunnel);
     }
 
     /// Refuses where no further container can get an address.
     public void requireRoom() throws IOException {
-        reconciler.change(
+        run(
                 () -> {
                     AddressPlan.Allocation.Refused refused = containers.exhaustion(members());
                     if (refused != null) {
@@ -179,26 +181,24 @@ public final class Attachments {
 
     /// See [Containers#leases].
     public List<Lease> leases(ContainerNetwork within) throws IOException {
-        return reconciler.ask(() -> containers.leases(within));
+        return call(() -> containers.leases(within));
     }
 
     /// The address of each key, those of users included.
-    public SortedMap<String, IpAddress> reserved() throws IOException {
-        return reconciler.ask(containers::allocations);
+    public SortedMap<String, IpAddress> reserved() {
+        return map.get().local().addresses().containers();
     }
 
     /// The keys that have a link, those of users included.
-    public Set<String> linked() throws IOException {
-        return reconciler.ask(
-                () ->
-                        containers.all().stream()
-                                .map(Container::name)
-                                .collect(Collectors.toUnmodifiableSet()));
+    public Set<String> linked() {
+        return map.get().local().containers().stream()
+                .map(Container::name)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /// Has another key hold an address.
     public void rename(String key, String next) throws IOException {
-        reconciler.change(() -> containers.rename(key, next));
+        run(() -> containers.rename(key, next));
     }
 
     /// Makes a link for a reserved address. The container's end waits on the host for the engine,
@@ -206,31 +206,54 @@ public final class Attachments {
     ///
     /// @param netns where the container's namespace is, or will be
     public Container handOver(String key, Path netns) throws IOException {
-        return attachLink(() -> containers.handOver(key, netns, reconciler.selectedPaths().mtu()));
+        return attachLink(() -> containers.handOver(key, netns, map.get().mtu()));
     }
 
-    /// Replaces the DNS names of the containers with these keys.
+    /// Replaces the DNS names of the containers with these keys. They resolve before they are
+    /// saved.
     public void setNames(Map<String, ContainerNames> names) throws IOException {
-        if (reconciler.ask(() -> containers.setNames(names))) {
-            reconciler.wake(); // who asks for the names should find them
+        if (step.setNames(names)) {
+            reconciler.wake(); // for the resolvers inside the containers
+            reconciler.run(containers::save);
         }
     }
 
     /// Takes back whatever the key has.
     public void release(String key) throws IOException {
         detach(key);
-        reconciler.change(() -> containers.release(key));
+        run(() -> containers.release(key));
         reconciler.wake();
     }
 
+    /// Runs work on the reconcile loop, and updates the map afterwards.
+    private <T> T call(Loop.Work<T> work) throws IOException {
+        return reconciler.call(
+                () -> {
+                    try {
+                        return work.run();
+                    } finally {
+                        step.publish();
+                    }
+                });
+    }
+
+    private void run(Loop.Task work) throws IOException {
+        boolean _ =
+                call(
+                        () -> {
+                            work.run();
+                            return true;
+                        });
+    }
+
     private Collection<Member> members() {
-        return gossip.view().members();
+        return map.get().view().members();
     }
 
     private IpAddress await(Loop.Work<AddressPlan.Allocation> reserving) throws IOException {
         long deadlineNanos = host.nanoTime() + ADDRESS_TIMEOUT.toNanos();
         while (true) {
-            switch (reconciler.ask(() -> allocate(reserving))) {
+            switch (call(() -> allocate(reserving))) {
                 case AddressPlan.Allocation.Given(IpAddress address) -> {
                     return address;
                 }
@@ -292,10 +315,10 @@ public final class Attachments {
     }
 
     private void requireTunnel() throws IOException {
-        if (reconciler.selectedPaths().mtu() == 0) { // the agent has just started
+        if (map.get().mtu() == 0) { // the agent has just started
             reconciler.passNow();
         }
-        if (reconciler.selectedPaths().mtu() == 0) {
+        if (map.get().mtu() == 0) {
             throw new RefusedException(
                     new Problem("the tunnel is not up yet" + reason(), "try again"));
         }
@@ -307,17 +330,16 @@ public final class Attachments {
     }
 
     private Container attachLink(Loop.Work<Container> attaching) throws IOException {
-        return reconciler.ask(
+        return call(
                 () -> {
                     requireTunnel();
                     Container container = attaching.run();
                     try {
-                        reconciler.updateRuleset();
+                        reconciler.attached(container);
                     } catch (IOException e) {
                         containers.detach(container.name());
                         throw e;
                     }
-                    reconciler.passNow();
                     return container;
                 });
     }
@@ -325,21 +347,18 @@ public final class Attachments {
     /// Takes back the link and the address that [#attachLink] gave, and returns before the guard
     /// forgets them: no packet comes from a link that is gone.
     public void detachLink(String name) throws IOException {
-        reconciler.change(
-                () -> {
-                    boolean _ = containers.detach(name);
-                    reconciler.containersChanged();
-                });
+        boolean _ = call(() -> containers.detach(name));
+        reconciler.wake();
     }
 
     /// Like [#detach] for each name, with one pass per batch.
     public void detachAll(List<String> names) throws IOException {
         for (int from = 0; from < names.size(); from += DETACH_BATCH) {
             List<String> batch = names.subList(from, Math.min(from + DETACH_BATCH, names.size()));
-            reconciler.change(
+            run(
                     () -> {
                         containers.detachAll(batch);
-                        reconciler.passNow();
+                        reconciler.detached();
                     });
         }
     }
@@ -348,11 +367,11 @@ public final class Attachments {
     ///
     /// @return whether there was a link
     public boolean detach(String name) throws IOException {
-        return reconciler.ask(
+        return call(
                 () -> {
                     boolean attached = containers.detach(name);
                     if (attached) {
-                        reconciler.passNow();
+                        reconciler.detached();
                     } else {
                         reconciler.wake(); // an address may have been reserved
                     }

@@ -4,14 +4,12 @@ package warren.agent.reconcile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import warren.agent.config.AgentConfig;
-import warren.agent.path.EndpointTrials;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.DesiredPeer;
@@ -44,13 +42,11 @@ final class DeviceWriter {
     private final Tunnel tunnel;
     private final int listenPort;
     private final KeyOwners owners;
-    private final EndpointTrials trials;
 
-    DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners, EndpointTrials trials) {
+    DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
         this.tunnel = tunnel;
         this.listenPort = listenPort;
         this.owners = owners;
-        this.trials = trials;
     }
 
     /// @param byNode the peers of `state`
@@ -61,8 +57,7 @@ final class DeviceWriter {
             List<DesiredPeer> desiredPeers,
             DeviceState state,
             Map<NodeId, PeerState> byNode,
-            Set<PublicKey> recreate,
-            Instant now)
+            Set<PublicKey> recreate)
             throws IOException {
         // Also where it is as it should be: only then does a device that found its port taken
         // say so.
@@ -70,7 +65,7 @@ final class DeviceWriter {
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);
         }
-        List<PeerConfig> peers = peerChanges(desiredPeers, state.peers(), byNode, recreate, now);
+        List<PeerConfig> peers = peerChanges(desiredPeers, state.peers(), byNode, recreate);
         apply(change.withPeers(peers));
         if (!peers.isEmpty()) {
             LOG.log(
@@ -86,8 +81,7 @@ final class DeviceWriter {
             List<DesiredPeer> desiredPeers,
             List<PeerState> actual,
             Map<NodeId, PeerState> byNode,
-            Set<PublicKey> recreate,
-            Instant now) {
+            Set<PublicKey> recreate) {
         List<PeerConfig> changes = new ArrayList<>();
         List<PeerState> kept = new ArrayList<>();
         for (PeerState peer : actual) {
@@ -103,8 +97,7 @@ final class DeviceWriter {
                 kept.add(peer);
             }
         }
-        changes.addAll(
-                PeerPlan.changes(desiredPeers, kept, byNode, trials, tunnel.holdsEndpoints(), now));
+        changes.addAll(PeerPlan.changes(desiredPeers, kept, byNode, tunnel.holdsEndpoints()));
         if (!recreate.isEmpty()) {
             changes.add(PeerConfig.removal(PLACEHOLDER));
         }

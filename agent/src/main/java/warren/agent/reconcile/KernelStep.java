@@ -6,188 +6,107 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
-import warren.agent.container.Containers;
-import warren.agent.firewall.HostFirewall;
-import warren.agent.firewall.NftRuleset;
-import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
-import warren.agent.kernel.Forwarding;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
-import warren.agent.member.Ownership;
-import warren.agent.path.SelectedPaths;
-import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
-import warren.cluster.node.ClusterDescriptor;
-import warren.cluster.node.ContainerNetwork;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.control.Finding;
 import warren.linux.route.Link;
+import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
-import warren.net.IpPrefix;
 
-/// The part of reconciling that compares the host's network and firewall with what this node needs,
-/// and applies the differences. Confined to the reconcile loop.
-final class KernelStep {
+/// Derives links, addresses and routes from the map, and applies the differences. Confined to the
+/// reconcile loop.
+public final class KernelStep {
     private static final Logger LOG = System.getLogger(KernelStep.class.getName());
 
-    private final Reconciler.Parts parts;
     private final Kernel kernel;
-    private final PacketFilter filter;
-    private final Containers containers;
-    private final TunnelStep tunnel;
     private final VxlanStep vxlan;
     private final KernelComparison comparison = new KernelComparison();
 
-    /// Containers whose address is another's by right.
-    private Set<String> isolated = Set.of();
-
-    /// Links of Docker's bridge, see [#isolate].
-    private Set<Integer> isolatedPorts = Set.of();
-
+    // As of the last [#apply].
+    private @Nullable NodeNetwork network;
     private @Nullable DesiredState desired;
+    private boolean isolating;
+    private @Nullable Link bridge;
+    private final Set<Integer> isolatedPorts = new HashSet<>();
 
-    KernelStep(Reconciler.Parts parts, TunnelStep tunnel, VxlanStep vxlan) {
-        this.parts = parts;
-        this.kernel = parts.kernel();
-        this.filter = parts.filter();
-        this.containers = parts.containers();
-        this.tunnel = tunnel;
+    public KernelStep(Kernel kernel, VxlanStep vxlan) {
+        this.kernel = kernel;
         this.vxlan = vxlan;
     }
 
-    /// See [KernelComparison#invalidate].
-    void invalidate() {
+    /// See [VxlanStep#upgrade].
+    void upgradeVxlan(Snapshot snapshot) throws IOException {
+        vxlan.upgrade(snapshot);
+    }
+
+    Snapshot snapshot() throws IOException {
+        return kernel.snapshot();
+    }
+
+    /// Handles a kernel event ahead of the full pass that follows it.
+    void changed(NetworkEvent event) {
         comparison.invalidate();
-    }
-
-    /// Takes these containers off the network from now on, and lets all others use it.
-    void isolate(Set<String> losers) {
-        isolated = losers;
-    }
-
-    /// The guard comes first of all: what follows lets packets in. Where there is none, nothing is
-    /// forwarded.
-    void applyRuleset(Snapshot snapshot) throws IOException {
-        try {
-            updateRuleset(snapshot);
-        } catch (IOException e) {
-            Finding failure =
-                    ProblemException.finding(
-                            e, ProblemCode.RULESET_FAILED, "check that `nft` works");
-            if (!filter.isRulesetLoaded()) {
-                for (Change change : KernelPlan.closed(snapshot)) {
-                    kernel.apply(change);
-                }
-                throw new ProblemException(
-                        new Finding(
-                                failure.code(),
-                                "all overlay traffic is stopped: " + failure.cause(),
-                                failure.remedy(),
-                                failure.command(),
-                                null),
-                        e);
-            }
-            throw new ProblemException(failure, e);
+        if (event instanceof NetworkEvent.LinkChanged(Link link)) {
+            isolate(link, new ArrayList<>()); // that pass reports a failure
         }
     }
 
-    private void updateRuleset(Snapshot snapshot) throws IOException {
-        filter.applyRuleset(ruleset(snapshot));
+    /// Whether the map differs from the applied one in more than its containers.
+    boolean isOutdated(NetworkMap map) {
+        return network == null
+                || network.mtu() != map.mtu()
+                || network.containers().isEmpty() != map.local().containers().isEmpty()
+                || isolating == FirewallStep.isolation(map).here().isEmpty()
+                || !network.hostAddresses().equals(hostAddresses(map))
+                || !network.peers().equals(peers(map));
     }
 
-    /// Has the guard know all containers now.
-    void updateRuleset() throws IOException {
-        updateRuleset(kernel.snapshot());
-    }
-
-    void openFirewall(Snapshot snapshot, List<Finding> found) {
-        List<String> bridges = new HostNetwork(snapshot).otherBridges();
-        try {
-            filter.open(
-                    HostFirewall.rules(
-                            tunnel.interfaceName(), NodeNetwork.CONTAINER_LINKS, bridges));
-        } catch (IOException e) {
-            found.add(
-                    ProblemCode.IPTABLES_FAILED.of(
-                            "this host's firewall may drop container traffic, and Warren cannot add its rules: "
-                                    + e.getMessage(),
-                            "install iptables"));
-        }
-    }
-
-    private NftRuleset ruleset(Snapshot snapshot) throws IOException {
-        var cluster = parts.node().cluster();
-        return new NftRuleset(
-                tunnel.interfaceName(),
-                List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),
-                NodeAddress.nodes(cluster.id()),
-                containers.all().stream().map(this::sourceFilter).toList(),
-                Forwarding.enabledByWarren(snapshot, kernel),
-                parts.prober().ports(parts.config().tunnelPort()),
-                vxlan.near(),
-                isolation(cluster),
-                parts.config().served());
-    }
-
-    private NftRuleset.Isolation isolation(ClusterDescriptor cluster) {
-        IpPrefix all = cluster.network().separate();
-        List<IpPrefix> here =
-                containers.all().stream()
-                        .map(container -> cluster.network().around(container.address()))
-                        .filter(network -> !network.isCommon())
-                        .distinct()
-                        .sorted(Comparator.comparing(ContainerNetwork::number))
-                        .flatMap(network -> network.prefixes(cluster.id()).stream())
-                        .toList();
-        return all == null || here.isEmpty()
-                ? NftRuleset.Isolation.NONE
-                : new NftRuleset.Isolation(
-                        List.of(all, NodeAddress.container(cluster.id(), all)), here);
-    }
-
-    /// A container whose address is another's by right may send nothing.
-    private NftRuleset.SourceFilter sourceFilter(Container container) {
-        List<IpAddress> own = List.of(container.address(), containers.ipv6(container));
-        return new NftRuleset.SourceFilter(
-                container.hostInterface(), isolated.contains(container.name()) ? List.of() : own);
-    }
-
-    /// Sets links, addresses and routes.
-    ///
-    /// @param link the index of the tunnel's interface
-    void apply(Ownership facts, SelectedPaths selectedPaths, int link, List<Finding> found)
-            throws IOException {
+    /// @param tunnel the index of the tunnel's interface
+    void apply(NetworkMap map, int tunnel, List<Finding> found) throws IOException {
         Snapshot snapshot = kernel.snapshot();
-        Link now = snapshot.link(link);
-        if (now == null) {
+        Link link = snapshot.link(tunnel);
+        if (link == null) {
             throw new IOException("the tunnel's interface has just gone");
         }
-        if (desired == null && parts.node().cluster().network().flat()) {
+        if (desired == null && map.cluster().network().flat()) {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
         apply(
-                PolicyRules.changes(PolicyRules.prefixes(parts.node().cluster()), kernel.rules()),
+                kernel,
+                PolicyRules.changes(PolicyRules.prefixes(map.cluster()), kernel.rules()),
                 found);
-        removeStrayLinks(snapshot);
-        isolate(snapshot, found);
-        DesiredState next = network(facts, selectedPaths, now, snapshot).desiredState();
+        isolating = !FirewallStep.isolation(map).here().isEmpty();
+        bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
+        isolatedPorts.retainAll(
+                snapshot.links().stream()
+                        .filter(this::isBridgePort)
+                        .map(Link::index)
+                        .collect(Collectors.toSet()));
+        snapshot.links().forEach(each -> isolate(each, found));
+        network = network(map, link, snapshot);
+        DesiredState next = network.desiredState();
         List<Change> changes = comparison.changes(next, snapshot, kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
         desired = next;
-        if (apply(changes, found) && disturbed) {
+        if (apply(kernel, changes, found) && disturbed) {
             LOG.log(
                     Level.INFO,
                     "another program changed routes or links; repaired count={0} first={1}",
@@ -196,28 +115,39 @@ final class KernelStep {
         }
     }
 
-    /// Each container of Docker has an interface on one bridge, for the way to the outside.
-    /// Docker's firewall drops what they send each other there, but not frames with a VLAN tag:
-    /// containers of separate networks could meet.
-    private void isolate(Snapshot snapshot, List<Finding> found) {
-        Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
-        if (bridge == null || isolation(parts.node().cluster()).here().isEmpty()) {
-            return;
+    /// Configures the host's end of one new container, and reads nothing else.
+    void add(NetworkMap map, Container container) throws IOException {
+        Link link = kernel.link(container.hostInterface());
+        if (link == null || network == null || map.local().addresses().hasConflict(container)) {
+            throw new IOException("container " + container.title() + " needs a full pass");
         }
-        Set<Integer> ports = new HashSet<>();
-        for (Link link : snapshot.links()) {
-            boolean done = isolatedPorts.contains(link.index());
-            if (link.master() == bridge.index()
-                    && (done || apply(List.of(new Change.IsolatePort(link.index())), found))) {
-                ports.add(link.index());
-            }
+        Snapshot bare = new Snapshot(List.of(link), List.of(), List.of(), List.of(), List.of());
+        for (Change change :
+                KernelPlan.changes(
+                        network.desiredState(port(map, container, link)), bare, kernel)) {
+            kernel.apply(change);
         }
-        isolatedPorts = ports;
     }
 
-    /// @return whether all went well
+    /// Each Docker container has an interface on one bridge, for egress. Docker's firewall drops
+    /// what they send each other there, but not frames with a VLAN tag, with which containers of
+    /// isolated networks could reach each other.
+    private void isolate(Link link, List<Finding> found) {
+        if (isolating
+                && isBridgePort(link)
+                && !isolatedPorts.contains(link.index())
+                && apply(kernel, List.of(new Change.IsolatePort(link.index())), found)) {
+            isolatedPorts.add(link.index());
+        }
+    }
+
+    private boolean isBridgePort(Link link) {
+        return bridge != null && link.master() == bridge.index();
+    }
+
+    /// @return whether all changes succeeded
     @CanIgnoreReturnValue
-    boolean apply(List<Change> changes, List<Finding> found) {
+    static boolean apply(Kernel kernel, List<Change> changes, List<Finding> found) {
         int before = found.size();
         for (Change change : changes) {
             try {
@@ -230,65 +160,62 @@ final class KernelStep {
         return found.size() == before;
     }
 
-    private NodeNetwork network(
-            Ownership facts, SelectedPaths selectedPaths, Link link, Snapshot snapshot) {
-        var cluster = parts.node().cluster();
-        List<NodeNetwork.Peer> peers =
-                facts.others().stream()
-                        .map(
-                                record ->
-                                        new NodeNetwork.Peer(
-                                                NodeAddress.of(cluster.id(), record.id()),
-                                                facts.overlayPrefixes(record),
-                                                selectedPaths.mtu(record.id()),
-                                                selectedPaths.vxlan(record.id())))
-                        .toList();
-        List<IpAddress> host = new ArrayList<>();
-        IpAddress own = containers.hostAddress();
-        if (own != null) {
-            host.add(own);
-            host.add(NodeAddress.container(cluster.id(), own));
-        }
-        return new NodeNetwork(
-                link,
-                vxlan.device(snapshot),
-                selectedPaths.mtu(),
-                NodeAddress.nodes(cluster.id()),
-                NodeAddress.of(cluster.id(), parts.node().identity().id()),
-                List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),
-                host,
-                peers,
-                ports(snapshot));
-    }
-
-    private List<NodeNetwork.Port> ports(Snapshot snapshot) {
-        return containers.all().stream()
-                .filter(container -> !isolated.contains(container.name()))
-                .map(container -> port(container, snapshot))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    private NodeNetwork.@Nullable Port port(Container container, Snapshot snapshot) {
-        Link host = snapshot.link(container.hostInterface());
-        if (host == null) {
-            return null;
-        }
-        return new NodeNetwork.Port(
-                host,
-                container.address(),
-                containers.ipv6(container),
-                NodeNetwork.gateways(parts.node().cluster().network().around(container.address())));
-    }
-
-    /// A pair whose container was never recorded: the agent ended while it attached it.
-    private void removeStrayLinks(Snapshot snapshot) throws IOException {
-        Set<String> known = new HashSet<>();
-        containers.all().forEach(container -> known.add(container.hostInterface()));
-        for (Link link : snapshot.links()) {
-            if (NodeNetwork.isContainerLink(link) && !known.contains(link.name())) {
-                kernel.apply(new Change.DeleteLink(link.index()));
+    private NodeNetwork network(NetworkMap map, Link tunnel, Snapshot snapshot) throws IOException {
+        Map<String, Link> links = new HashMap<>();
+        snapshot.links().forEach(link -> links.put(link.name(), link));
+        List<NodeNetwork.Port> ports = new ArrayList<>();
+        for (Container container : map.local().containers()) {
+            Link link = links.remove(container.hostInterface());
+            if (link != null && !map.local().addresses().hasConflict(container)) {
+                ports.add(port(map, container, link));
             }
         }
+        for (Link stray : links.values()) {
+            if (NodeNetwork.isContainerLink(stray)) { // the agent stopped while attaching it
+                kernel.apply(new Change.DeleteLink(stray.index()));
+            }
+        }
+        ClusterId cluster = map.cluster().id();
+        return new NodeNetwork(
+                tunnel,
+                vxlan.device(snapshot),
+                map.mtu(),
+                NodeAddress.nodes(cluster),
+                NodeAddress.of(cluster, map.own().id()),
+                List.of(map.cluster().network().prefix(), NodeAddress.containers(cluster)),
+                hostAddresses(map),
+                peers(map),
+                ports);
+    }
+
+    private static List<IpAddress> hostAddresses(NetworkMap map) {
+        IpAddress own = map.local().addresses().host();
+        return own == null
+                ? List.of()
+                : List.of(own, NodeAddress.container(map.cluster().id(), own));
+    }
+
+    private static List<NodeNetwork.Peer> peers(NetworkMap map) {
+        List<NodeNetwork.Peer> peers = new ArrayList<>();
+        for (Member peer : map.peers()) {
+            IpAddress remote =
+                    map.path(peer.id()) instanceof SelectedPath.Vxlan path ? path.remote() : null;
+            peers.add(
+                    new NodeNetwork.Peer(
+                            peer.address(),
+                            map.overlayPrefixes(peer.record()),
+                            map.mtu(peer.id()),
+                            remote));
+        }
+        return peers;
+    }
+
+    private static NodeNetwork.Port port(NetworkMap map, Container container, Link link) {
+        IpAddress address = container.address();
+        return new NodeNetwork.Port(
+                link,
+                address,
+                NodeAddress.container(map.cluster().id(), address),
+                NodeNetwork.gateways(map.cluster().network().around(address)));
     }
 }

@@ -9,18 +9,18 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.member.KeyPublisher;
+import warren.agent.peer.Contact;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
-import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
@@ -171,7 +171,7 @@ public final class KeyRotation {
     /// Takes the next step, if one is due.
     ///
     /// @param device takes over the new private key
-    public void advance(Map<NodeId, PeerWatch.Contact> contacts, Consumer<PrivateKey> device) {
+    public void advance(Function<NodeId, Contact> contacts, Consumer<PrivateKey> device) {
         checkedNanos = host.nanoTime();
         Instant now = host.instant();
         if (age.created().isAfter(now)) {
@@ -232,9 +232,7 @@ public final class KeyRotation {
 
     /// Returns why the rotation waits, or null.
     private @Nullable String step(
-            RotationReason reason,
-            Map<NodeId, PeerWatch.Contact> contacts,
-            Consumer<PrivateKey> device)
+            RotationReason reason, Function<NodeId, Contact> contacts, Consumer<PrivateKey> device)
             throws IOException {
         NextKey announced = next;
         if (announced == null) {

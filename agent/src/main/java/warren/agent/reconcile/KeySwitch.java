@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import warren.agent.host.Deadlines;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.NodeId;
@@ -95,7 +96,7 @@ final class KeySwitch {
     long dueNanos(long latestNanos) {
         long due = latestNanos;
         for (Handshake handshake : awaited.values()) {
-            due = handshake.dueNanos() - due < 0 ? handshake.dueNanos() : due;
+            due = Deadlines.earlier(due, handshake.dueNanos());
         }
         return due;
     }

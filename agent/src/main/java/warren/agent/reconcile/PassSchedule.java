@@ -2,83 +2,98 @@
 package warren.agent.reconcile;
 
 import java.util.concurrent.TimeUnit;
+import warren.agent.host.Deadlines;
 
-/// Decides when the next pass and the next check of the peers are due. Time is a parameter.
+/// Decides when the next pass and the next observation of the peers are due. Time is a parameter.
 /// Confined to the reconcile loop.
 final class PassSchedule {
-
-    /// How late a change is mended whose event was lost, or never sent, as of a setting in
-    /// `/proc/sys`. A pass over 49 peers costs some 10 ms: most of what an idle agent does.
+    /// How late a change is repaired whose event was lost, or never sent, as for a setting in
+    /// `/proc/sys`. A full pass over 49 peers costs some 10 ms: most of what an idle agent does.
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// How often it is asked whether what was tried works, and who does not answer.
-    private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// The period of observations, and of full passes while something is pending.
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long BUSY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// How often it is asked whether the guard stands: one question to the kernel, below 0.1 ms.
+    /// How often the ruleset is checked: one netlink request, below 0.1 ms.
     private static final long RULESET_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// News in a burst cause one pass, not hundreds.
+    /// A burst of changes causes one pass, not hundreds.
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// A full pass reads every container's link, and each attachment causes kernel events. With
+    /// this further gap per container, such passes take a constant share of the loop's time.
+    private static final long GAP_PER_CONTAINER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private long lastPassNanos;
-    private long nextPassNanos;
+    private long lastFullNanos;
+    private long nextFullNanos;
     private long nextCheckNanos;
+    private boolean requested;
     private boolean failing;
 
     PassSchedule(long nowNanos) {
         lastPassNanos = nowNanos - GAP_NANOS;
-        nextPassNanos = nowNanos;
+        lastFullNanos = lastPassNanos;
+        nextFullNanos = nowNanos;
         nextCheckNanos = nowNanos;
     }
 
+    boolean isFullPassDue(long nowNanos) {
+        return nextFullNanos - nowNanos <= 0;
+    }
+
     boolean isPassDue(long nowNanos) {
-        return nextPassNanos - nowNanos <= 0;
+        return requested && nowNanos - lastPassNanos >= GAP_NANOS;
     }
 
     boolean isCheckDue(long nowNanos) {
         return nextCheckNanos - nowNanos <= 0;
     }
 
+    /// Whether the last pass found a problem.
+    boolean isFailing() {
+        return failing;
+    }
+
     /// When the loop must run again.
     long dueNanos(long nowNanos) {
-        return earlierOf(nextPassNanos, nowNanos + RULESET_CHECK_NANOS);
+        long due = Deadlines.earlier(nextFullNanos, nowNanos + RULESET_CHECK_NANOS);
+        return requested ? Deadlines.earlier(due, lastPassNanos + GAP_NANOS) : due;
     }
 
-    /// Schedules a pass as soon as allowed and returns that time.
-    long requestPass(long nowNanos) {
-        long soon = laterOf(nowNanos, lastPassNanos + GAP_NANOS);
-        nextPassNanos = earlierOf(nextPassNanos, soon);
-        return soon;
+    void requestPass() {
+        requested = true;
     }
 
-    /// Records the end of a pass and returns when the next is due.
-    ///
+    void requestFullPass(int containers) {
+        long gap = GAP_NANOS + containers * GAP_PER_CONTAINER_NANOS;
+        nextFullNanos = Deadlines.earlier(nextFullNanos, lastFullNanos + gap);
+    }
+
+    /// Records the end of a pass that has updated the tunnel, as every full one does.
+    void requestServed(long nowNanos) {
+        requested = false;
+        lastPassNanos = nowNanos;
+    }
+
     /// @param waiting whether something is pending that no event will report
-    long passEnded(boolean succeeded, boolean waiting, long nowNanos) {
-        long pause = waiting ? TRIAL_NANOS : PERIOD_NANOS;
+    void fullPassEnded(boolean succeeded, boolean waiting, long nowNanos) {
+        long pause = waiting ? CHECK_NANOS : PERIOD_NANOS;
         // A first failure is often transient, such as a process that is still exiting.
         long retry = failing ? RETRY_NANOS : GAP_NANOS;
         failing = !succeeded;
-        lastPassNanos = nowNanos;
-        nextPassNanos = nowNanos + (succeeded ? pause : retry);
-        return nextPassNanos;
+        lastFullNanos = nowNanos;
+        nextFullNanos = nowNanos + (succeeded ? pause : retry);
+        requestServed(nowNanos);
     }
 
-    /// Schedules the next check of the peers. Checks are frequent while packets flow, to detect a
-    /// dead path early, but take at most a fiftieth of the time.
+    /// Schedules the next observation. They are frequent while packets flow, to detect a dead path
+    /// early, but take at most a fiftieth of the time.
     void checkEnded(boolean busy, long tookNanos, long nowNanos) {
-        long pause = busy ? Math.clamp(50 * tookNanos, BUSY_CHECK_NANOS, TRIAL_NANOS) : TRIAL_NANOS;
+        long pause = busy ? Math.clamp(50 * tookNanos, BUSY_CHECK_NANOS, CHECK_NANOS) : CHECK_NANOS;
         nextCheckNanos = nowNanos + pause;
-    }
-
-    private static long earlierOf(long one, long other) {
-        return one - other < 0 ? one : other;
-    }
-
-    private static long laterOf(long one, long other) {
-        return one - other > 0 ? one : other;
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
+import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
 
 /// Collects reconciliation problems for `status` and logs changes. Written on the reconcile loop
@@ -15,11 +16,11 @@ import warren.control.Finding;
 final class ReconcileStatus {
     private static final Logger LOG = System.getLogger(ReconcileStatus.class.getName());
 
-    private final TunnelStep tunnel;
+    private final Tunnel tunnel;
 
     private volatile List<Finding> problems = List.of();
 
-    ReconcileStatus(TunnelStep tunnel) {
+    ReconcileStatus(Tunnel tunnel) {
         this.tunnel = tunnel;
     }
 

@@ -1,56 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import warren.agent.config.AgentConfig;
-import warren.agent.container.AddressUse;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
-import warren.agent.container.Containers;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
-import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.member.GossipLoop;
-import warren.agent.member.Ownership;
-import warren.agent.names.Names;
-import warren.agent.path.PathSnapshot;
-import warren.agent.path.Paths;
-import warren.agent.path.SelectedPaths;
-import warren.agent.probe.Prober;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.member.Keyring;
+import warren.agent.peer.Contact;
+import warren.agent.peer.PathLoop;
 import warren.agent.problem.ProblemCode;
-import warren.agent.store.SavedNode;
-import warren.agent.store.SettingsFile;
-import warren.agent.tunnel.PeerWatch;
-import warren.cluster.address.AddressPlan;
-import warren.cluster.node.HostPort;
-import warren.cluster.node.Member;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.TrustRequest;
 import warren.linux.route.Link;
+import warren.linux.route.NetworkEvent;
 import warren.net.DeviceState;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
-import warren.net.PeerState;
 
-/// The thread `reconcile`: owns the containers and everything that is set in the kernel and the
-/// tunnel. Each pass compares all that should be with all that is, and applies the differences; it
-/// runs when something changed, and twice a minute in any case, so nothing depends on an event.
+/// The thread `reconcile`, which applies the [NetworkMap] to the kernel and the tunnel.
+///
+/// A full pass compares everything. It runs after kernel events and twice a minute, so nothing
+/// depends on an event. A partial pass updates only the tunnel, or only one container, and turns
+/// into a full one if it fails or if the routes or the ruleset would change otherwise.
 public final class Reconciler {
     private static final Logger LOG = System.getLogger(Reconciler.class.getName());
 
@@ -62,110 +47,89 @@ public final class Reconciler {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /// What the reconciler works with.
-    public record Parts(
-            Host host,
-            AgentConfig config,
-            SavedNode node,
-            Kernel kernel,
-            PacketFilter filter,
-            Containers containers,
-            TrustedSubnets trusted,
-            SettingsFile settings,
-            Paths paths,
-            Prober prober,
-            KeyRotation keyRotation,
-            Names names) {}
-
-    // Set at construction.
     private final Host host;
     private final Loop loop;
-    private final Parts parts;
-    private final Kernel kernel;
-    private final GossipLoop gossip;
-    private final TunnelStep tunnel;
-    private final VxlanStep vxlan;
-    private final KernelStep network;
-    private final Containers containers;
-    private final PacketFilter filter;
-    private final Paths paths;
     private final PassSchedule schedule;
-    private final RecordPublisher publisher;
-    private final PathSelector selector;
     private final ReconcileStatus status;
+    private final LiveMap map;
+    private final Supplier<Keyring> keyring;
+    private final PathLoop paths;
+    private final KeyRotation keyRotation;
+    private final RecordPublisher publisher;
+    private final ContainerStep containers;
+    private final FirewallStep firewall;
+    private final TunnelStep tunnel;
+    private final KernelStep kernel;
 
-    // Published to all.
-    private volatile List<Container> attached;
-    private volatile AddressUse use = AddressUse.NONE;
+    /// As of the last full pass; null until the tunnel has run.
+    private @Nullable HostNetwork underlay;
 
-    public Reconciler(Parts parts, TunnelStep tunnel, GossipLoop gossip) {
-        this.parts = parts;
-        this.host = parts.host();
+    public Reconciler(
+            Host host,
+            LiveMap map,
+            Supplier<Keyring> keyring,
+            PathLoop paths,
+            KeyRotation keyRotation,
+            RecordPublisher publisher,
+            ContainerStep containers,
+            FirewallStep firewall,
+            TunnelStep tunnel,
+            KernelStep kernel) {
+        this.host = host;
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
-        this.kernel = parts.kernel();
-        this.filter = parts.filter();
-        this.containers = parts.containers();
-        this.paths = parts.paths();
+        this.status = new ReconcileStatus(host.tunnel());
+        this.map = map;
+        this.keyring = keyring;
+        this.paths = paths;
+        this.keyRotation = keyRotation;
+        this.publisher = publisher;
+        this.containers = containers;
+        this.firewall = firewall;
         this.tunnel = tunnel;
-        this.vxlan =
-                new VxlanStep(
-                        kernel,
-                        filter,
-                        paths,
-                        parts.trusted(),
-                        parts.node().cluster().id(),
-                        parts.node().identity().id());
-        this.network = new KernelStep(parts, tunnel, vxlan);
-        this.gossip = gossip;
-        this.attached = List.copyOf(containers.all());
-        this.publisher = new RecordPublisher(parts, gossip, vxlan);
-        this.selector = new PathSelector(paths, parts.prober(), containers);
-        this.status = new ReconcileStatus(tunnel);
+        this.kernel = kernel;
     }
 
     public void start() {
-        containers.limitClaims(claims -> publisher.recordExcess(claims, vxlan.trusted()));
         loop.start();
     }
 
-    public void stop() throws InterruptedException {
+    public void stop() {
         loop.stop(TIMEOUT);
-        filter.close();
+        firewall.filter().close();
     }
 
-    /// Asks for a pass soon. Called from any thread.
+    /// Requests a pass after a change of the members or paths. Called from any thread.
     public void wake() {
         loop.offer(
                 () -> {
-                    network.invalidate();
-                    loop.dueBy(schedule.requestPass(host.nanoTime()));
+                    schedule.requestPass();
+                    reschedule();
                 });
     }
 
-    /// What the last pass could not get done.
+    /// Requests a full pass. Called from any thread.
+    public void kernelChanged(NetworkEvent event) {
+        loop.offer(
+                () -> {
+                    kernel.changed(event);
+                    schedule.requestFullPass(map.get().local().containers().size());
+                    reschedule();
+                });
+    }
+
+    private void reschedule() {
+        loop.dueBy(schedule.dueNanos(host.nanoTime()));
+    }
+
+    /// The problems of the last pass.
     List<Finding> lastProblems() {
         return status.lastProblems();
     }
 
-    /// What the agent cannot get done now, one sentence each.
+    /// The same, or that the tunnel is still starting.
     public List<Finding> problems() {
         return status.problems();
-    }
-
-    /// Whether this node has an address to tell others.
-    public boolean isReachable() {
-        return publisher.isReachable();
-    }
-
-    /// The host's own addresses with the join port, whether or not they are advertised.
-    public List<HostPort> localSeeds() {
-        return publisher.localSeeds();
-    }
-
-    /// How each peer is reached, as the last pass found it.
-    public SelectedPaths selectedPaths() {
-        return selector.selectedPaths();
     }
 
     /// Blocks the calling thread; not for the loop.
@@ -178,212 +142,192 @@ public final class Reconciler {
         }
     }
 
-    /// Runs a pass now and waits for it.
+    /// Runs a full pass now and waits for it.
     public void passNow() throws IOException {
-        loop.call(() -> pass(host.nanoTime()), TIMEOUT);
+        run(this::fullPass);
     }
 
     /// Changes which subnets are trusted.
     ///
     /// @throws IOException if the change is refused, or if the kernel refuses to follow it
     public void trust(TrustRequest change) throws IOException {
-        loop.call(
+        run(
                 () -> {
                     Snapshot now = kernel.snapshot();
-                    List<IpPrefix> _ =
-                            parts.trusted()
-                                    .change(
-                                            change,
-                                            new HostNetwork(now),
-                                            subnets ->
-                                                    publisher.recordExcess(
-                                                            containers.claims(), subnets));
-                    return secure(now, host.nanoTime());
-                },
-                TIMEOUT);
+                    publisher.trust(change, new HostNetwork(now));
+                    firewall.secure(map, now, publisher.trusted(new HostNetwork(now)));
+                });
     }
 
-    /// Asks something of what the loop owns.
-    public <T> T ask(Loop.Work<T> work) throws IOException {
+    /// Runs work on the loop and waits for its result.
+    public <T> T call(Loop.Work<T> work) throws IOException {
         return loop.call(work, TIMEOUT);
     }
 
-    /// Changes something of what the loop owns.
-    public void change(Loop.Task work) throws IOException {
+    public void run(Loop.Task work) throws IOException {
         loop.run(work, TIMEOUT);
     }
 
-    /// The containers as the last pass or request left them.
-    public List<Container> attached() {
-        return attached;
+    /// Reads the tunnel's counters now, so that [PathLoop#contact] is current.
+    public void observePeers() throws IOException {
+        run(
+                () -> {
+                    DeviceState state = host.tunnel().state();
+                    paths.observe(state);
+                    state.destroy();
+                });
     }
 
-    /// Has [#attached] say what is so now, and the rest follow soon. Called on the loop.
-    void containersChanged() {
-        attached = List.copyOf(containers.all());
-        wake();
-    }
-
-    /// What is known of the exchange with each peer, a few seconds old at most.
-    public Map<NodeId, PeerWatch.Contact> contacts() {
-        return tunnel.contacts();
-    }
-
-    /// Waits until the tunnel to a member has come up, or its time for that is over: then
-    /// `status` names the member.
+    /// Waits until the tunnel to a member is up, or until `status` would report the member.
     public void awaitTunnel(NodeRecord member) throws IOException {
         long deadlineNanos = host.nanoTime() + TUNNEL_TIMEOUT.toNanos();
         while (host.nanoTime() - deadlineNanos < 0) {
-            change(() -> tunnel.observePeers(host.instant()));
-            var contact = contacts().get(member.id());
-            Instant now = host.instant();
-            if (contact != null && (contact.isConnected(now) || contact.isSilent(now))) {
+            observePeers();
+            Contact contact = paths.contact(member.id());
+            if (contact.isConnected(host.instant()) || contact.isSilent(host.instant())) {
                 return;
             }
             pause(host.nanoTime() + POLL_NANOS);
         }
     }
 
-    /// The device's peers as of a few seconds ago, with their keys wiped. Never blocks.
-    public Map<NodeId, PeerState> recentPeers() {
-        return tunnel.recentPeers();
+    /// Publishes this node's record between passes. Called on the loop.
+    void announce() {
+        publisher.publish(Objects.requireNonNull(underlay));
     }
 
-    public DeviceState device() throws IOException {
-        return ask(tunnel::state);
+    /// Configures a container that has just got its link. Called on the loop.
+    ///
+    /// @throws IOException if the ruleset does not cover it, so that it must be detached
+    void attached(Container container) throws IOException {
+        containers.publish();
+        firewall.load(map.get());
+        pass(_ -> kernel.add(map.get(), container));
+    }
+
+    /// Updates the ruleset after containers have lost their links. Called on the loop.
+    void detached() {
+        containers.publish();
+        pass(_ -> firewall.load(map.get()));
     }
 
     private long onTimer(long nowNanos) throws IOException {
-        if (schedule.isPassDue(nowNanos)
+        PacketFilter filter = firewall.filter();
+        boolean check = schedule.isCheckDue(nowNanos);
+        if (schedule.isFullPassDue(nowNanos)
                 || !filter.isRulesetLoaded()
-                || tunnel.isReplacing()
-                || parts.keyRotation().needsPass(nowNanos)) {
-            pass(nowNanos);
-            schedule.checkEnded(parts.prober().isBusy(), 0, host.nanoTime());
-        } else if (schedule.isCheckDue(nowNanos)) {
-            if (!filter.isOpen() || paths.hasChanged()) {
-                pass(nowNanos);
-            } else if (tunnel.isTrying(host.instant())) {
-                tunnel.reapply(host.instant(), nowNanos);
-            } else {
-                tunnel.observePeers(host.instant());
-            }
-            schedule.checkEnded(
-                    parts.prober().isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
+                || host.tunnel().isReplacing()
+                || (check && !filter.isOpen())) {
+            fullPass();
+            schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
+        } else if (schedule.isPassDue(nowNanos) || keyRotation.needsPass(nowNanos)) {
+            pass(this::updateTunnel);
+            schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
+        } else if (check) {
+            observePeers();
+            schedule.checkEnded(paths.isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }
         if (tunnel.handshakeDueNanos(nowNanos + 1) - nowNanos <= 0) {
-            tunnel.reapply(host.instant(), host.nanoTime());
+            applyPeers();
         }
         return tunnel.handshakeDueNanos(schedule.dueNanos(nowNanos));
     }
 
-    /// One pass; whether everything is as it should be now.
-    private boolean pass(long nowNanos) {
+    private interface PartialStep {
+        void run(HostNetwork underlay) throws IOException;
+    }
+
+    private void pass(PartialStep step) {
+        HostNetwork known = underlay;
         List<Finding> found = new ArrayList<>();
         try {
-            reconcile(nowNanos, found);
+            if (known != null && !schedule.isFailing() && !isKernelOutdated()) {
+                containers.settle(host.nanoTime(), found);
+                publisher.publish(known);
+                step.run(known);
+                if (found.isEmpty() && !isKernelOutdated() && !isWaiting()) {
+                    containers.serveDns();
+                    return;
+                }
+            }
+        } catch (IOException | RuntimeException e) { // the full pass repairs or reports it
+            LOG.log(Level.DEBUG, "partial pass failed", e);
+        }
+        fullPass();
+    }
+
+    private boolean isKernelOutdated() {
+        return firewall.isOutdated(map.get()) || kernel.isOutdated(map.get());
+    }
+
+    /// The node's own claim has to spread, and a disputed key needs a handshake.
+    private boolean isWaiting() {
+        return map.get().local().addresses().host() == null || tunnel.isUndecided();
+    }
+
+    private void fullPass() {
+        List<Finding> found = new ArrayList<>();
+        try {
+            reconcile(found);
         } catch (IOException e) {
             found.add(ReconcileStatus.failure(e));
-        } catch (RuntimeException e) { // the next pass begins anew; until then it must be seen
+        } catch (RuntimeException e) { // the next pass starts over; until then it must be visible
             LOG.log(Level.ERROR, "pass failed", e);
             found.add(
                     ProblemCode.RECONCILE_FAILED.of(
                             "this is a bug: reconciliation failed with " + e,
                             "report it with the agent's log"));
         }
-        attached = List.copyOf(containers.all());
-        parts.names().update(attached, containers.hostAddress());
+        containers.serveDns();
         status.report(found);
-        // The node's own claim has to spread, and a disputed key needs a handshake.
-        boolean waiting = containers.hostAddress() == null || tunnel.isUndecided();
-        loop.dueBy(schedule.passEnded(found.isEmpty(), waiting, host.nanoTime()));
-        return found.isEmpty();
+        schedule.fullPassEnded(found.isEmpty(), isWaiting(), host.nanoTime());
+        if (found.isEmpty() && firewall.isOutdated(map.get())) {
+            schedule.requestPass();
+        }
+        reschedule();
     }
 
-    private void reconcile(long nowNanos, List<Finding> found) throws IOException {
+    private void reconcile(List<Finding> found) throws IOException {
         Snapshot before = kernel.snapshot();
-        Ownership facts = secure(before, nowNanos);
-        Stream.ofNullable(filter.rejection())
-                .map(cause -> ProblemCode.RULESET_OUTDATED.of(cause, "check that `nft` works"))
-                .forEach(found::add);
-        network.openFirewall(before, found);
-        if (!containers.all().isEmpty()) {
-            // The links that the guard knows of.
-            network.apply(Forwarding.on(before, kernel), found);
-        }
-        if (vxlan.prepare(before, nowNanos, found)) {
-            network.updateRuleset();
-        }
+        containers.publish();
+        firewall.secure(map, before, publisher.trusted(new HostNetwork(before)));
+        firewall.open(map.get(), before, host.nanoTime(), found);
         Link link = tunnel.ensure(before);
-        // A link of that very snapshot: nothing was made.
         Snapshot snapshot = before.links().contains(link) ? before : kernel.snapshot();
-        HostNetwork underlay = new HostNetwork(snapshot);
-        settle(nowNanos, found);
-        publisher.publish(underlay);
-        selector.select(gossip.view().own(), facts, underlay, nowNanos);
-        SelectedPaths selectedPaths = selector.selectedPaths();
-        tunnel.useSecrets(gossip.keyring().secrets());
-        parts.keyRotation().advance(tunnel.contacts(), tunnel::useKey);
-        tunnel.apply(
-                tunnel.desiredPeers(facts, selectedPaths.all(), nowNanos),
-                host.instant(),
-                host.nanoTime());
-        parts.prober().keysApplied(gossip.view().own(), facts.expected());
+        HostNetwork now = new HostNetwork(snapshot);
+        underlay = now;
+        map.update(local -> local.withLinkMtu(HostNetwork.tunnelMtu(now.mtuOfLinks())));
+        containers.settle(host.nanoTime(), found);
+        publisher.publish(now);
+        updateTunnel(now);
+        containers.sweep(snapshot, found);
+        kernel.upgradeVxlan(before);
+        kernel.apply(map.get(), link.index(), found);
+    }
+
+    private void updateTunnel(HostNetwork now) throws IOException {
+        paths.setMembers(map.get(), now);
+        tunnel.useSecrets(keyring.get().secrets());
+        keyRotation.advance(paths::contact, tunnel::useKey);
+        paths.keysApplied(applyPeers());
+        publisher.publish(now); // with the relays and the NAT that the paths have found
+        schedule.requestServed(host.nanoTime());
+    }
+
+    /// Hands the device's state to path discovery, and applies the resulting map to the device.
+    @CanIgnoreReturnValue
+    private NetworkMap applyPeers() throws IOException {
+        DeviceState state = host.tunnel().state();
         try {
-            containers.sweep(
-                    snapshot.links().stream().map(Link::name).toList(), selectedPaths.mtu());
-        } catch (IOException e) { // a full disk must not keep the routes from being set
-            found.add(ReconcileStatus.failure(e));
+            paths.observe(state);
+            NetworkMap next = map.setPaths(paths.snapshot());
+            containers.resize(next.mtu());
+            if (tunnel.apply(next, paths::contact, state, host.instant(), host.nanoTime())) {
+                observePeers(); // so that new peers are probed at once
+            }
+            return next;
+        } finally {
+            state.destroy();
         }
-        vxlan.upgrade(before);
-        network.apply(facts, selectedPaths, link.index(), found);
-    }
-
-    /// Sees to it that nothing arrives or leaves unencrypted except what may.
-    private Ownership secure(Snapshot before, long nowNanos) throws IOException {
-        Ownership facts = Ownership.of(parts.node().cluster(), gossip.view());
-        vxlan.update(facts, before, publisher.endpoints(new HostNetwork(before)), nowNanos);
-        network.applyRuleset(before);
-        return facts;
-    }
-
-    /// Has the guard know all containers now. Called on the loop.
-    void updateRuleset() throws IOException {
-        network.updateRuleset();
-    }
-
-    private void settle(long nowNanos, List<Finding> found) throws IOException {
-        List<Member> members = gossip.view().members();
-        List<AddressPlan.Conflict> conflicts = containers.settle(members, nowNanos);
-        Set<String> losers = new HashSet<>();
-        for (AddressPlan.Conflict conflict : conflicts) {
-            losers.add(conflict.container());
-            found.add(AddressUse.describe(conflict, members, containers::titled));
-        }
-        for (IpAddress address : containers.unpublished()) {
-            found.add(
-                    ProblemCode.RECORD_FULL.of(
-                            "address "
-                                    + address
-                                    + " does not fit this node's record, so no other node reaches it",
-                            "detach some containers"));
-        }
-        network.isolate(losers);
-        use = new AddressUse(containers.allocations(), containers.hostAddress(), conflicts);
-    }
-
-    /// Who has which address on this node, as the last pass left it.
-    public AddressUse addressUse() {
-        return use;
-    }
-
-    /// What is known of the paths. Called from any thread.
-    public PathSnapshot paths() {
-        return parts.prober().snapshot();
-    }
-
-    /// Publishes this node's record between passes. Called on the loop.
-    void announce() throws IOException {
-        publisher.publish(new HostNetwork(kernel.snapshot()));
     }
 }

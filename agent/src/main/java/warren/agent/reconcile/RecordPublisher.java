@@ -1,72 +1,108 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import java.io.IOException;
 import java.util.List;
+import warren.agent.config.AgentConfig;
+import warren.agent.container.Containers;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.map.LiveMap;
+import warren.agent.map.LocalEndpoints;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
-import warren.agent.path.PathSnapshot;
-import warren.agent.path.Paths;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.SettingsFile;
 import warren.cluster.node.Claim;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.RecordBudget;
+import warren.control.Finding;
+import warren.control.TrustRequest;
 import warren.net.IpPrefix;
 
 /// Keeps the endpoints, claims, trusted subnets and relays in this node's record current. Confined
-/// to the reconcile loop, except for [#isReachable] and [#localSeeds].
-final class RecordPublisher {
-    private final Reconciler.Parts parts;
+/// to the reconcile loop, except for the public methods.
+public final class RecordPublisher {
+    private final AgentConfig config;
+    private final SettingsFile settings;
+    private final TrustedSubnets subnets;
+    private final Containers containers;
     private final GossipLoop gossip;
-    private final VxlanStep vxlan;
-    private final List<IpPrefix> overlay;
+    private final LiveMap map;
     private volatile boolean reachable = true;
     private volatile List<HostPort> localSeeds = List.of();
 
-    RecordPublisher(Reconciler.Parts parts, GossipLoop gossip, VxlanStep vxlan) {
-        this.parts = parts;
+    public RecordPublisher(
+            AgentConfig config,
+            SettingsFile settings,
+            TrustedSubnets subnets,
+            Containers containers,
+            GossipLoop gossip,
+            LiveMap map) {
+        this.config = config;
+        this.settings = settings;
+        this.subnets = subnets;
+        this.containers = containers;
         this.gossip = gossip;
-        this.vxlan = vxlan;
-        this.overlay = NodeAddress.inside(parts.node().cluster());
+        this.map = map;
+        containers.limitClaims(claims -> recordExcess(claims, map.get().local().trusted()));
     }
 
-    /// Publishes what our record should say now, where it says something else.
     void publish(HostNetwork underlay) {
+        NetworkMap now = map.get();
         List<HostPort> endpoints = endpoints(underlay);
-        List<IpPrefix> trusted = vxlan.trusted();
         reachable = !endpoints.isEmpty();
-        localSeeds = Paths.announced(List.of(), underlay, overlay, parts.config().joinPort());
-        var claims = parts.containers().claims();
-        PathSnapshot found = parts.prober().snapshot();
+        localSeeds =
+                new LocalEndpoints(List.of(), NodeAddress.inside(now.cluster()))
+                        .of(underlay, config.joinPort());
+        List<Claim> claims = containers.claims();
         gossip.publish(
                 content -> {
-                    NodeContent next = content.withClaims(claims).withTrusted(trusted);
-                    if (!found.equals(PathSnapshot.NONE)) { // nobody was asked yet
-                        next = next.withRelays(found.relays());
+                    NodeContent next =
+                            content.withClaims(claims).withTrusted(now.local().trusted());
+                    if (!now.paths().equals(PathSnapshot.NONE)) { // or path discovery has not begun
+                        next = next.withRelays(now.paths().relays());
                     }
                     // Without any address for a moment, as while a link flaps, the old ones stay.
                     return endpoints.isEmpty() ? next : next.withEndpoints(endpoints);
                 });
     }
 
-    List<HostPort> endpoints(HostNetwork underlay) {
-        List<HostPort> configured = parts.settings().current().endpoints();
-        return parts.paths()
-                .withOutside(
-                        configured,
-                        Paths.announced(
-                                configured, underlay, overlay, parts.config().tunnelPort()));
+    private List<HostPort> endpoints(HostNetwork underlay) {
+        NetworkMap now = map.get();
+        LocalEndpoints own =
+                new LocalEndpoints(
+                        settings.current().endpoints(), NodeAddress.inside(now.cluster()));
+        return own.withNat(own.of(underlay, config.tunnelPort()), now.paths().nat());
     }
 
-    int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {
+    /// The trusted subnets that this node is on.
+    List<IpPrefix> trusted(HostNetwork underlay) {
+        return SharedSubnets.own(subnets.all(), underlay, endpoints(underlay));
+    }
+
+    void trust(TrustRequest change, HostNetwork underlay) throws IOException {
+        subnets.change(change, underlay, next -> recordExcess(containers.claims(), next));
+    }
+
+    private int recordExcess(List<Claim> claims, List<IpPrefix> trusted) {
         return RecordBudget.excess(gossip.wanted().withClaims(claims).withTrusted(trusted));
     }
 
-    boolean isReachable() {
-        return reachable;
+    public List<Finding> problems() {
+        return reachable
+                ? List.of()
+                : List.of(
+                        ProblemCode.NO_ENDPOINT.of(
+                                "this host has no address that other nodes can reach",
+                                "bring its network link up, add an address, or set one with `warren endpoint --set HOST`"));
     }
 
-    List<HostPort> localSeeds() {
+    /// The host's own addresses with the join port, whether or not they are advertised.
+    public List<HostPort> localSeeds() {
         return localSeeds;
     }
 }

@@ -4,13 +4,13 @@ package warren.agent.reconcile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
+import warren.agent.peer.Contact;
 import warren.agent.problem.NameList;
-import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordBudget;
@@ -54,14 +54,14 @@ final class RotationBlockers {
     /// they catch up later.
     static @Nullable String beforeSwitching(
             MembersView view,
-            Map<NodeId, PeerWatch.Contact> contacts,
+            Function<NodeId, Contact> contacts,
             Predicate<NodeId> confirmed,
             Instant now) {
         List<String> unconfirmed =
                 view.members().stream()
                         .filter(
                                 each ->
-                                        isActive(contacts.get(each.id()), now)
+                                        isActive(contacts.apply(each.id()), now)
                                                 && !confirmed.test(each.id()))
                         .map(each -> each.record().name())
                         .toList();
@@ -72,9 +72,8 @@ final class RotationBlockers {
                         + "; check that the agent runs there, and on any relay in between";
     }
 
-    private static boolean isActive(PeerWatch.@Nullable Contact contact, Instant now) {
-        return contact != null
-                && contact.rxBytes() > 0
+    private static boolean isActive(Contact contact, Instant now) {
+        return contact.hasReceived()
                 && Duration.between(contact.lastReceived(), now).abs().compareTo(ACTIVE) < 0;
     }
 }

@@ -40,8 +40,7 @@ public final class TrustedSubnets {
     /// Does what `warren trust` asks for; done already, it does nothing.
     ///
     /// @param recordExcess the [RecordBudget#excess] of the node record with the given subnets
-    List<IpPrefix> change(
-            TrustRequest request, HostNetwork host, ToIntFunction<List<IpPrefix>> recordExcess)
+    void change(TrustRequest request, HostNetwork host, ToIntFunction<List<IpPrefix>> recordExcess)
             throws IOException {
         IpPrefix subnet = parse(request.subnet());
         if (!request.remove() && host.ownAddresses().stream().noneMatch(subnet::contains)) {
@@ -72,7 +71,6 @@ public final class TrustedSubnets {
             }
         }
         settings.save(settings.current().withTrusted(saved));
-        return all();
     }
 
     private IpPrefix parse(String text) throws RefusedException {

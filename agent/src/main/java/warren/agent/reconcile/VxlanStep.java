@@ -3,7 +3,9 @@ package warren.agent.reconcile;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -12,20 +14,17 @@ import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.kernel.VxlanPeer;
-import warren.agent.member.Ownership;
-import warren.agent.path.Paths;
-import warren.agent.path.SharedSubnets;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterId;
-import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
@@ -35,7 +34,7 @@ import warren.net.IpPrefix;
 
 /// The part of reconciling that finds the peers on trusted subnets, and keeps the device by which
 /// VXLAN reaches them. Confined to the reconcile loop.
-final class VxlanStep {
+public final class VxlanStep {
     /// A failure changes links, which causes the next pass at once.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final String NEEDS_KERNEL =
@@ -43,14 +42,12 @@ final class VxlanStep {
 
     private final Kernel kernel;
     private final PacketFilter filter;
-    private final Paths paths;
-    private final TrustedSubnets subnets;
+    private final LiveMap map;
     private final ClusterId cluster;
     private final NodeId self;
 
-    private List<IpPrefix> trusted = List.of();
     private List<NftRuleset.VxlanSender> near = List.of();
-    private boolean adopted;
+    private @Nullable Map<NodeId, IpAddress> inherited;
 
     /// Whether the device is there.
     private boolean ready;
@@ -60,40 +57,23 @@ final class VxlanStep {
 
     private @Nullable Finding failure;
 
-    VxlanStep(
-            Kernel kernel,
-            PacketFilter filter,
-            Paths paths,
-            TrustedSubnets subnets,
-            ClusterId cluster,
-            NodeId self) {
+    public VxlanStep(Kernel kernel, PacketFilter filter, LiveMap map) {
         this.kernel = kernel;
         this.filter = filter;
-        this.paths = paths;
-        this.subnets = subnets;
-        this.cluster = cluster;
-        this.self = self;
+        this.map = map;
+        this.cluster = map.get().cluster().id();
+        this.self = map.get().own().id();
     }
 
-    /// Finds out who may use VXLAN. Sends nothing more to a node that may not, whatever fails
-    /// later in the pass.
+    /// Finds out which peers may use VXLAN. Stops sending to all others, whatever fails later in
+    /// the pass.
     ///
-    /// @param announced where this node tells others to reach it
-    void update(Ownership facts, Snapshot snapshot, List<HostPort> announced, long nowNanos)
-            throws IOException {
+    /// @param trusted the trusted subnets that this node is on
+    void update(Snapshot snapshot, List<IpPrefix> trusted) throws IOException {
         ready = snapshot.link(VxlanDevice.NAME) != null;
-        trust(SharedSubnets.own(subnets.all(), new HostNetwork(snapshot), announced), nowNanos);
-        if (!adopted) {
-            adopt(facts, snapshot);
-            adopted = true;
-        }
-        near = new ArrayList<>();
-        for (NodeRecord record : facts.others()) {
-            IpAddress address = paths.near(record);
-            if (address != null) {
-                near.add(new NftRuleset.VxlanSender(address, facts.blocks(record)));
-            }
-        }
+        Map<NodeId, IpAddress> before = inherited == null ? remotes(snapshot) : inherited;
+        inherited = before;
+        near = senders(map.update(local -> local.withVxlan(trusted, before)));
         Set<IpAddress> allowed =
                 near.stream().map(NftRuleset.VxlanSender::address).collect(Collectors.toSet());
         for (VxlanPeer peer : snapshot.peers()) {
@@ -103,24 +83,31 @@ final class VxlanStep {
         }
     }
 
-    private void trust(List<IpPrefix> now, long nowNanos) {
-        trusted = now;
-        paths.trust(now, nowNanos);
+    boolean isOutdated(NetworkMap now) {
+        return !near.equals(senders(now));
     }
 
-    /// Goes on sending where the agent before this one did.
-    private void adopt(Ownership facts, Snapshot snapshot) {
-        for (NodeRecord record : facts.others()) {
-            IpAddress gateway = VxlanPeer.gateway(NodeAddress.of(cluster, record.id()));
+    private static List<NftRuleset.VxlanSender> senders(NetworkMap now) {
+        List<NftRuleset.VxlanSender> senders = new ArrayList<>();
+        for (Member peer : now.peers()) {
+            IpAddress address = now.vxlanSender(peer.record());
+            if (address != null) {
+                senders.add(new NftRuleset.VxlanSender(address, now.blocks(peer.record())));
+            }
+        }
+        return senders;
+    }
+
+    /// Where the kernel sends VXLAN packets, as an earlier agent left it.
+    private Map<NodeId, IpAddress> remotes(Snapshot snapshot) {
+        Map<NodeId, IpAddress> remotes = new HashMap<>();
+        for (Member member : map.get().peers()) {
+            IpAddress gateway = VxlanPeer.gateway(member.address());
             snapshot.peers().stream()
                     .filter(peer -> peer.gateway().equals(gateway))
-                    .forEach(peer -> paths.sentTo(record.id(), peer.remote()));
+                    .forEach(peer -> remotes.put(member.id(), peer.remote()));
         }
-    }
-
-    /// The trusted subnets that this node is on, as it announces them.
-    List<IpPrefix> trusted() {
-        return trusted;
+        return remotes;
     }
 
     /// The nodes that may send by VXLAN. None while the device is not there: until then any local
@@ -143,7 +130,7 @@ final class VxlanStep {
         }
         if (failure != null) {
             found.add(failure);
-            trust(List.of(), nowNanos);
+            map.update(local -> local.withVxlan(List.of(), local.inheritedVxlan()));
             near = List.of();
         }
         boolean before = ready;

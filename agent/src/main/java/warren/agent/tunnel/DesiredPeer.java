@@ -2,29 +2,32 @@
 package warren.agent.tunnel;
 
 import java.util.List;
-import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// One peer as it should be. Immutable, apart from the preshared key, which stays its owner's.
+/// The desired state of one peer. Immutable, except for the preshared key, which its owner wipes.
 ///
-/// @param allowedIps every source and destination that is its, sorted
-/// @param candidates where it may be reached, best first; empty where only it can reach us
+/// @param allowedIps all its source and destination addresses, sorted
+/// @param endpoint null to keep the one that the device has
+/// @param relayed whether `endpoint` is that of a relay
+/// @param hadSession whether the peer may still use a session that the device has lost. It would
+///     notice only after 15 s, so a handshake must start as soon as the peer is added
 /// @param persistentKeepalive seconds; 0 for off
 public record DesiredPeer(
         NodeId id,
         PublicKey publicKey,
         PresharedKey presharedKey,
         List<IpPrefix> allowedIps,
-        List<Endpoint> candidates,
+        @Nullable Endpoint endpoint,
+        boolean relayed,
+        boolean hadSession,
         int persistentKeepalive) {
     public DesiredPeer {
-        SortedSet<IpPrefix> sorted = new TreeSet<>(allowedIps);
-        allowedIps = List.copyOf(sorted);
-        candidates = List.copyOf(candidates);
+        allowedIps = List.copyOf(new TreeSet<>(allowedIps));
     }
 }

@@ -13,8 +13,6 @@ import warren.net.PeerState;
 /// Gives a new WireGuard device the key, port and peers of the one that it replaces. Sessions
 /// cannot be copied, so it starts a handshake with each peer that had one.
 final class DeviceTransfer {
-    /// Seconds, until the first pass says otherwise. The first keepalive leaves at once.
-    private static final int WAKING_KEEPALIVE = 25;
 
     /// How long the new device tries to get the port, which the old one's process holds until it
     /// has ended.
@@ -66,7 +64,7 @@ final class DeviceTransfer {
                         .withAllowedIps(peer.allowedIps())
                         .withPersistentKeepalive(
                                 PeerState.isFresh(peer.lastHandshake(), now)
-                                        ? WAKING_KEEPALIVE
+                                        ? PeerPlan.WAKING_KEEPALIVE
                                         : peer.persistentKeepalive());
         return peer.endpoint() == null ? config : config.withEndpoint(peer.endpoint());
     }

@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import warren.agent.container.AddressUse;
+import warren.agent.map.LocalState;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
 import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
@@ -34,24 +37,34 @@ class AddressTableTest {
             claiming("asking", 5, new Claim(IpPrefix.parse("10.100.4.7/32"), 11, true));
 
     private final AddressReport report =
-            AddressTable.of(
-                    TestNodes.DESCRIPTOR,
-                    new MembersView(
-                            self,
-                            List.of(
-                                    member(dead, MemberState.DEAD),
-                                    member(late, MemberState.ALIVE),
-                                    member(left, MemberState.LEFT),
-                                    member(asking, MemberState.SUSPECT))),
-                    new AddressUse(
-                            new TreeMap<>(
-                                    Map.of(
-                                            "a", IpAddress.parse("10.100.4.5"),
-                                            "b", IpAddress.parse("10.100.0.3"))),
-                            IpAddress.parse("10.100.4.6"),
-                            List.of(
-                                    new AddressPlan.Conflict(
-                                            IpAddress.parse("10.100.4.9"), "c", dead.id()))));
+            new AddressTable(
+                            NetworkMap.of(
+                                    TestNodes.DESCRIPTOR,
+                                    new MembersView(
+                                            self,
+                                            List.of(
+                                                    member(dead, MemberState.DEAD),
+                                                    member(late, MemberState.ALIVE),
+                                                    member(left, MemberState.LEFT),
+                                                    member(asking, MemberState.SUSPECT))),
+                                    PathSnapshot.NONE,
+                                    LocalState.NONE.withAddresses(
+                                            new AddressUse(
+                                                    new TreeMap<>(
+                                                            Map.of(
+                                                                    "a",
+                                                                            IpAddress.parse(
+                                                                                    "10.100.4.5"),
+                                                                    "b",
+                                                                            IpAddress.parse(
+                                                                                    "10.100.0.3"))),
+                                                    IpAddress.parse("10.100.4.6"),
+                                                    List.of(
+                                                            new AddressPlan.Conflict(
+                                                                    IpAddress.parse("10.100.4.9"),
+                                                                    "c",
+                                                                    dead.id()))))))
+                    .report(true);
 
     @Test
     void countsOverlapsOnceAndIgnoresNodesThatLeft() {

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.peer.Contact;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
-import warren.agent.tunnel.PeerWatch;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
@@ -230,11 +231,11 @@ class AssessmentTest {
     void aliveWithASessionIsNotConnectedIfPingsGoUnanswered() {
         List<Member> all =
                 IntStream.range(0, 3).mapToObj(i -> member(i, MemberState.ALIVE)).toList();
-        PeerWatch.Contact session = new PeerWatch.Contact(1, 1, NOW, null, null, NOW, null);
+        Contact session = new Contact(null, NOW, null, null, NOW, null, true);
         Connections found =
                 Connections.of(
                         all,
-                        Map.of(all.get(0).id(), session, all.get(1).id(), session),
+                        id -> id.equals(all.get(2).id()) ? Contact.NONE : session,
                         Map.of(all.get(1).id(), 0L),
                         NOW,
                         7_000_000_000L);

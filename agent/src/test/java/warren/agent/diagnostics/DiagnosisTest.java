@@ -13,17 +13,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.map.SelectedPath;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.PathSide;
 import warren.control.PeerCount;
 import warren.control.Step;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
 
 /// Why a container on a connected node does not answer. `AssessmentTest` covers silent nodes.
 class DiagnosisTest {
@@ -48,6 +52,15 @@ class DiagnosisTest {
                                                         state.equals("up")))
                                 .toList());
         return new PathSide(name, clock, 1L, checks.steps(), checks.findings());
+    }
+
+    private static SelectedPath selected(String kind) {
+        IpAddress address = IpAddress.parse("192.0.2.3");
+        return switch (kind) {
+            case "direct" -> new SelectedPath.Direct(List.of(), 1420);
+            case "vxlan" -> new SelectedPath.Vxlan(List.of(), 1420, address);
+            default -> new SelectedPath.Relayed(Endpoint.of(address, 1), new NodeId(0, 3), 1420);
+        };
     }
 
     private static Explanation explain(
@@ -77,7 +90,7 @@ class DiagnosisTest {
                         new Assessment(
                                 new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of()),
                         TARGET,
-                        new Diagnosis.Path(kind, 1420, large, answers, List.of()))
+                        new Diagnosis.Path(selected(kind), kind, 1420, large, answers, List.of()))
                 .explain();
     }
 

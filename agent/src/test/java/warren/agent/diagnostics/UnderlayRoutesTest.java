@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.Kernel;
-import warren.agent.path.SelectedPath;
+import warren.agent.map.SelectedPath;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;

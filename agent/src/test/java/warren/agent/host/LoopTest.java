@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import warren.agent.Eventually;
 
 @Timeout(180)
 class LoopTest {
@@ -23,7 +24,7 @@ class LoopTest {
     private Loop loop;
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         loop.stop(TIMEOUT);
         assertFalse(loop.offer(() -> {}));
         assertTrue(
@@ -40,6 +41,14 @@ class LoopTest {
     void workRunsOnTheLoopAndItsResultComesBack() throws IOException {
         start(now -> now + LONG_NANOS);
         assertEquals("loop-under-test", loop.call(() -> Thread.currentThread().getName(), TIMEOUT));
+    }
+
+    @Test
+    void isStalledOnlyDuringWork() throws IOException {
+        start(now -> now + LONG_NANOS);
+        assertTrue(loop.call(() -> loop.isStalled(Duration.ofNanos(-1)), TIMEOUT));
+        assertFalse(loop.call(() -> loop.isStalled(Duration.ofHours(1)), TIMEOUT));
+        Eventually.holds("it is idle", () -> !loop.isStalled(Duration.ofNanos(-1)));
     }
 
     @Test

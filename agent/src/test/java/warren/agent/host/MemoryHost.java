@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Attacher;
@@ -32,6 +33,7 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
+import warren.linux.route.NetworkEvent;
 import warren.linux.route.Route;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -45,6 +47,7 @@ public final class MemoryHost implements Host {
 
     private final MemoryNetwork network;
     private final IpAddress address;
+    private final Map<String, SteppedLoop> loops = new HashMap<>();
     private final FakeKernel kernel = new FakeKernel();
     private final FakeTunnel tunnel = new FakeTunnel(kernel);
     private final FakeAttacher plug = new FakeAttacher(kernel);
@@ -123,7 +126,14 @@ public final class MemoryHost implements Host {
 
     @Override
     public Loop loop(String name, Loop.TimerHandler timerHandler) {
-        return new SteppedLoop(network.time(), timerHandler);
+        SteppedLoop loop = new SteppedLoop(network.time(), timerHandler);
+        loops.put(name, loop);
+        return loop;
+    }
+
+    /// Makes a loop of the running agent hang inside its current work, or resume.
+    public void stall(String loop, boolean stalled) {
+        loops.get(loop).stall(stalled);
     }
 
     @Override
@@ -157,8 +167,8 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Closeable watch(Runnable changed) {
-        kernel.watch(changed);
+    public Closeable watch(Consumer<NetworkEvent> changed) {
+        kernel.watch(() -> changed.accept(NetworkEvent.Resync.SETTINGS));
         return () -> kernel.watch(() -> {});
     }
 

@@ -16,6 +16,7 @@ final class SteppedLoop implements Loop {
     private boolean running;
     private boolean stopped;
     private boolean busy;
+    private boolean stalled;
     private long dueNanos;
 
     /// The time of the next planned step. Steps planned for another time do nothing.
@@ -44,6 +45,16 @@ final class SteppedLoop implements Loop {
         return running;
     }
 
+    void stall(boolean now) {
+        stalled = now;
+        plan();
+    }
+
+    @Override
+    public boolean isStalled(Duration timeout) {
+        return stalled || !running;
+    }
+
     @Override
     public void dueBy(long atNanos) {
         dueNanos = Math.min(dueNanos, atNanos);
@@ -60,6 +71,9 @@ final class SteppedLoop implements Loop {
 
     @Override
     public <T> T call(Work<T> work, Duration timeout) throws IOException {
+        if (stalled) {
+            throw new AssertionError("waits for a stalled loop");
+        }
         if (!running) {
             throw new IOException("the agent is stopping or overloaded");
         }
@@ -78,7 +92,7 @@ final class SteppedLoop implements Loop {
 
     private void plan() {
         long next = queue.isEmpty() ? dueNanos : time.now();
-        if (running && !busy && next < plannedNanos) {
+        if (running && !stalled && !busy && next < plannedNanos) {
             plannedNanos = next;
             time.at(next, () -> step(next));
         }
@@ -89,7 +103,7 @@ final class SteppedLoop implements Loop {
             return;
         }
         plannedNanos = Long.MAX_VALUE;
-        if (running && !busy) {
+        if (running && !stalled && !busy) {
             drain();
             runTimer();
             plan();

@@ -39,6 +39,11 @@ public final class FakeKernel implements Kernel {
         return true;
     }
 
+    @Override
+    public Link link(String name) {
+        return links.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);
+    }
+
     /// Has `changed` called after each change, as the kernel's events would.
     public void watch(Runnable changed) {
         listener = changed;

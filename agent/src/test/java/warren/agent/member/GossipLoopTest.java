@@ -39,6 +39,7 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WireguardKeys;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
@@ -82,7 +83,7 @@ class GossipLoopTest {
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         gossip.stop();
     }
 
@@ -97,7 +98,7 @@ class GossipLoopTest {
             admit(newer);
         }
         assertTrue(gossip.recordAbove(0).sequence() > 7);
-        assertEquals(Set.of(), gossip.clones());
+        assertEquals(Set.of(), gossip.status().clones());
     }
 
     /// A member that has heard the leave tells a rejoin in progress to use a newer record.
@@ -106,6 +107,7 @@ class GossipLoopTest {
         long last = gossip.recordAbove(0).sequence();
         gossip.leave();
         gossip.publish(content -> content.withEpochs(List.of(7)));
+        gossip.publishKeys(new WireguardKeys(new PublicKey(bytes()), null));
         assertThrows(IOException.class, () -> gossip.recordAbove(last + 1));
         assertEquals(last, new NodeFiles(StateDirectory.open(directory)).load().own().sequence());
     }
@@ -116,7 +118,7 @@ class GossipLoopTest {
             admit(ours(sequence));
             assertTrue(gossip.recordAbove(0).sequence() > sequence);
         }
-        assertEquals(Set.of(identity.id()), gossip.clones());
+        assertEquals(Set.of(identity.id()), gossip.status().clones());
     }
 
     @Test
@@ -127,7 +129,7 @@ class GossipLoopTest {
     }
 
     @Test
-    void nodesKnownFromDiskAreInTheViewFromTheStart() throws IOException, InterruptedException {
+    void nodesKnownFromDiskAreInTheViewFromTheStart() throws IOException {
         others =
                 IntStream.range(0, 100)
                         .mapToObj(_ -> record(Identity.generate(random), 1, OUR_INSTANCE))
@@ -141,7 +143,7 @@ class GossipLoopTest {
     }
 
     @Test
-    void aNodeThatLeftHasStillLeftAfterARestart() throws IOException, InterruptedException {
+    void aNodeThatLeftHasStillLeftAfterARestart() throws IOException {
         NodeRecord gone = record(Identity.generate(random), 4, FOREIGN_INSTANCE);
         NodeRecord dead = record(Identity.generate(random), 4, FOREIGN_INSTANCE);
         others =
@@ -176,12 +178,11 @@ class GossipLoopTest {
             admit(KnownNode.unheard(record(restarting, i, 100 + i)));
             admit(KnownNode.unheard(record(cloned, i, 100 + i % 2)));
         }
-        assertEquals(Set.of(cloned.id()), gossip.clones());
+        assertEquals(Set.of(cloned.id()), gossip.status().clones());
     }
 
     @Test
-    void savedNamesAreThereFromTheStartAndADamagedFileIsIgnored()
-            throws IOException, InterruptedException {
+    void savedNamesAreThereFromTheStartAndADamagedFileIsIgnored() throws IOException {
         gossip.stop();
         Identity peer = Identity.generate(random);
         others = List.of(KnownNode.unheard(record(peer, 1, FOREIGN_INSTANCE)));
@@ -189,12 +190,12 @@ class GossipLoopTest {
         NodeFiles files = new NodeFiles(StateDirectory.open(directory));
         files.saveNames(List.of(NamePage.sign(0, 1, names, peer, CLUSTER)));
         start();
-        assertEquals(Map.of(peer.id(), names), gossip.names());
+        assertEquals(Map.of(peer.id(), names), gossip.names().all());
         gossip.stop();
 
         Files.writeString(directory.resolve("names"), "damaged");
         start();
-        assertEquals(Map.of(), gossip.names());
+        assertEquals(Map.of(), gossip.names().all());
         gossip.stop();
         files.forget();
         assertFalse(Files.exists(directory.resolve("names")));

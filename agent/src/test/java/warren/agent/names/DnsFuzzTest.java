@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -19,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.config.Ipv6Answers;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
-import warren.agent.member.MembersView;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.TestMaps;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
@@ -28,16 +28,17 @@ import warren.net.IpAddress;
 final class DnsFuzzTest {
     private static final Zone ZONE =
             new Zone(TestNodes.DESCRIPTOR, Ipv6Answers.AUTO, new Random(1));
-    private static final NameTable TABLE =
-            new NameTable(
-                    TestNodes.DESCRIPTOR,
-                    new MembersView(TestNodes.node("self", 1).own(), List.of()),
-                    IntStream.range(2, 200)
-                            .mapToObj(
-                                    i -> new NamedAddress("web", IpAddress.parse("10.100.0." + i)))
-                            .toList(),
-                    Map.of(),
-                    null);
+    private static final NetworkMap MAP = TestMaps.of(TestNodes.node("self", 1).own());
+    private static final NameTable TABLE = new NameTable(MAP);
+
+    static {
+        TABLE.update(
+                MAP,
+                IntStream.range(2, 200)
+                        .mapToObj(i -> new NamedAddress("web", IpAddress.parse("10.100.0." + i)))
+                        .toList(),
+                Map.of());
+    }
 
     static Stream<byte[]> seeds() {
         return Stream.of(

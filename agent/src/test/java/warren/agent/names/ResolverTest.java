@@ -26,7 +26,8 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
-import warren.agent.member.MembersView;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.TestMaps;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Claim;
@@ -128,12 +129,13 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
                         0);
-        return new NameTable(
-                TestNodes.DESCRIPTOR,
-                new MembersView(self, List.of(member)),
+        NetworkMap map = TestMaps.of(self, member);
+        NameTable table = new NameTable(map);
+        table.update(
+                map,
                 local().published(),
-                Map.of(peer.id(), remote.published().stream().sorted().toList()),
-                null);
+                Map.of(peer.id(), remote.published().stream().sorted().toList()));
+        return table;
     }
 
     @Override

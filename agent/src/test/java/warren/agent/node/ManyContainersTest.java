@@ -22,6 +22,7 @@ import warren.agent.container.FakeAttacher;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
+import warren.control.DetachRequest;
 import warren.control.LeaveRequest;
 
 /// Operations on all containers take a few passes and writes, not one for each container.
@@ -76,5 +77,27 @@ class ManyContainersTest {
         assertEquals(List.of(), node.daemon().status().containers());
         assertEquals("[]", Files.readString(node.file("containers.json")));
         assertEquals(1, versions.size());
+    }
+
+    @Test
+    void attachingAndDetachingReadNeitherTheKernelNorOtherContainers() throws IOException {
+        agents.pass(Duration.ofSeconds(5));
+        String before = node.rawText();
+        int snapshots = node.host().kernel().snapshots();
+        plug.aliveChecks = 0;
+        plug.onUnplug = () -> {};
+        plug.add("/run/netns/new", COUNT);
+        node.daemon().node().attach(new AttachRequest("new", "/run/netns/new", null, null));
+        assertEquals(snapshots, node.host().kernel().snapshots());
+        assertEquals(0, plug.aliveChecks);
+
+        String attached = node.rawText();
+        agents.pass(Duration.ofMinutes(1));
+        assertEquals(attached, node.rawText(), "a full pass finds nothing left to do");
+
+        plug.aliveChecks = 0;
+        node.daemon().node().detach(new DetachRequest("new"));
+        assertEquals(0, plug.aliveChecks);
+        assertEquals(before, node.rawText());
     }
 }

@@ -34,7 +34,9 @@ class KeySwitchTest {
     private static List<Long> repeats(int self, Instant previousHandshake, long succeedsAt) {
         KeySwitch keys = new KeySwitch(new FakeTunnel(), new NodeId(0, self));
         List<DesiredPeer> desiredPeers =
-                List.of(new DesiredPeer(PEER, NEW, PresharedKey.none(), List.of(), List.of(), 0));
+                List.of(
+                        new DesiredPeer(
+                                PEER, NEW, PresharedKey.none(), List.of(), null, false, false, 0));
         List<Long> repeats = new ArrayList<>();
         long end = TimeUnit.MINUTES.toNanos(1);
         for (long nanos = 0; nanos < end; nanos = keys.dueNanos(end)) {

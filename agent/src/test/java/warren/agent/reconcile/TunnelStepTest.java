@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,9 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.map.LocalState;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
 import warren.agent.member.MembersView;
-import warren.agent.member.Ownership;
-import warren.agent.path.Paths;
+import warren.agent.peer.Contact;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.DesiredPeer;
@@ -62,6 +63,7 @@ class TunnelStepTest {
     private final Identity identity = Identity.generate(random);
     private final ClusterSecret secret = ClusterSecret.random(random);
     private NodeFiles files;
+    private KeyOwners owners;
     private TunnelStep step;
 
     @BeforeEach
@@ -75,18 +77,16 @@ class TunnelStepTest {
     }
 
     private void restart(Tunnel device) throws IOException {
+        owners = new KeyOwners(files);
         step =
                 new TunnelStep(
                         device,
                         kernel,
-                        CLUSTER,
                         new NodeId(0, 1),
                         new PrivateKey(key(1)),
                         51820,
                         new TunnelKeys(identity, secret),
-                        new KeyOwners(files),
-                        new Paths(List.of(), _ -> 0, () -> {}),
-                        (_, _) -> {});
+                        owners);
     }
 
     @Test
@@ -152,7 +152,7 @@ class TunnelStepTest {
         assertTrue(pass(0, impostor, owner).contains(IpPrefix.of(impostor.address())));
         assertTrue(step.isUndecided());
         assertTrue(
-                step.disputes()
+                owners.problems()
                         .getFirst()
                         .line()
                         .contains("no handshake has identified its owner yet"));
@@ -164,7 +164,7 @@ class TunnelStepTest {
         pass(second + 1, impostor, owner);
         assertTrue(pass(9 * second, impostor, owner).contains(IpPrefix.of(owner.address())));
         assertFalse(step.isUndecided());
-        String problem = step.disputes().getFirst().line();
+        String problem = owners.problems().getFirst().line();
         assertTrue(problem.endsWith("`warren evict " + impostor.id() + "`"), problem);
 
         tunnel.remove(); // the machine starts anew
@@ -209,7 +209,7 @@ class TunnelStepTest {
     void whoAnnouncesThisNodesKeyIsNoPeerAndIsNamed() throws IOException {
         Member impostor = member(new X25519().publicKey(new PrivateKey(key(1))));
         assertEquals(List.of(), desiredPeers(impostor));
-        String problem = step.disputes().getFirst().line();
+        String problem = owners.problems().getFirst().line();
         assertTrue(problem.contains("announces the WireGuard key of this node"), problem);
     }
 
@@ -232,19 +232,19 @@ class TunnelStepTest {
 
     /// The allowed IPs of the one peer there is after a pass.
     private List<IpPrefix> pass(long nowNanos, Member... members) throws IOException {
-        step.apply(desiredPeers(nowNanos, members), Instant.now(), nowNanos);
+        step.apply(map(members), _ -> Contact.NONE, tunnel.state(), Instant.now(), nowNanos);
         assertEquals(1, tunnel.state().peers().size());
         return tunnel.state().peers().getFirst().allowedIps();
     }
 
     private List<DesiredPeer> desiredPeers(Member... members) {
-        return desiredPeers(0, members);
+        return step.desiredPeers(map(members), _ -> Contact.NONE, Instant.now(), 0);
     }
 
-    private List<DesiredPeer> desiredPeers(long nowNanos, Member... members) {
-        NodeRecord own = record(identity, new PublicKey(key(1)));
-        Ownership facts = Ownership.of(DESCRIPTOR, new MembersView(own, List.of(members)));
-        return step.desiredPeers(facts, Map.of(), nowNanos);
+    private NetworkMap map(Member... members) {
+        MembersView view =
+                new MembersView(record(identity, new PublicKey(key(1))), List.of(members));
+        return NetworkMap.of(DESCRIPTOR, view, PathSnapshot.NONE, LocalState.NONE);
     }
 
     private void runDevice(byte[] privateKey) throws IOException {

@@ -15,7 +15,8 @@ import warren.net.IpPrefix;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// What a node wishes for that has many peers, each with a block of the overlay network. Immutable.
+/// The desired state of a node with many peers, each with a block of the overlay network.
+/// Immutable.
 record ManyPeers(List<DesiredPeer> desiredPeers) {
     private static final int MTU = 1420;
     private static final IpPrefix NODES = IpPrefix.parse("fd11::/48");
@@ -38,7 +39,9 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                         one.publicKey(),
                         one.presharedKey(),
                         allowed,
-                        one.candidates(),
+                        one.endpoint(),
+                        false,
+                        false,
                         one.persistentKeepalive()));
         return new ManyPeers(List.copyOf(moved));
     }
@@ -53,7 +56,9 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                 new PublicKey(key),
                 new PresharedKey(shared),
                 List.of(block, IpPrefix.of(nodeAddress(number))),
-                List.of(Endpoint.of(IpAddress.v4(0xC0000200 | (number & 0xff)), 51820)),
+                Endpoint.of(IpAddress.v4(0xC0000200 | (number & 0xff)), 51820),
+                false,
+                false,
                 0);
     }
 
@@ -70,10 +75,10 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
         List<NodeNetwork.Peer> peers =
                 desiredPeers.stream()
                         .map(
-                                wish ->
+                                peer ->
                                         new NodeNetwork.Peer(
-                                                wish.allowedIps().getLast().address(),
-                                                List.of(wish.allowedIps().getFirst()),
+                                                peer.allowedIps().getLast().address(),
+                                                List.of(peer.allowedIps().getFirst()),
                                                 MTU,
                                                 null))
                         .toList();
@@ -92,12 +97,12 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
     /// As `wg setconf` reads it.
     String asConfig() {
         StringBuilder text = new StringBuilder();
-        for (DesiredPeer wish : desiredPeers) {
-            text.append("[Peer]\nPublicKey = ").append(wish.publicKey().toBase64());
-            text.append("\nPresharedKey = ").append(wish.presharedKey().toBase64());
-            text.append("\nEndpoint = ").append(wish.candidates().getFirst());
-            text.append("\nAllowedIPs = ").append(wish.allowedIps().getFirst());
-            text.append(", ").append(wish.allowedIps().getLast()).append('\n');
+        for (DesiredPeer peer : desiredPeers) {
+            text.append("[Peer]\nPublicKey = ").append(peer.publicKey().toBase64());
+            text.append("\nPresharedKey = ").append(peer.presharedKey().toBase64());
+            text.append("\nEndpoint = ").append(peer.endpoint());
+            text.append("\nAllowedIPs = ").append(peer.allowedIps().getFirst());
+            text.append(", ").append(peer.allowedIps().getLast()).append('\n');
         }
         return text.toString();
     }
@@ -105,8 +110,8 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
     /// As `ip -batch` reads it.
     String asRoutes(String link) {
         StringBuilder text = new StringBuilder("link set " + link + " mtu " + MTU + " up\n");
-        for (DesiredPeer wish : desiredPeers) {
-            text.append("route add ").append(wish.allowedIps().getFirst());
+        for (DesiredPeer peer : desiredPeers) {
+            text.append("route add ").append(peer.allowedIps().getFirst());
             text.append(" dev ").append(link).append('\n');
         }
         return text.toString();

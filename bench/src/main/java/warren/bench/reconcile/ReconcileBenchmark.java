@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,7 +15,6 @@ import warren.agent.kernel.Change;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.path.EndpointTrials;
 import warren.agent.tunnel.KernelTunnel;
 import warren.agent.tunnel.PeerPlan;
 import warren.agent.tunnel.Tunnel;
@@ -40,7 +38,6 @@ public final class ReconcileBenchmark {
     private final ManyPeers peers;
     private final Tunnel tunnel;
     private final NetlinkKernel kernel;
-    private final EndpointTrials trials = new EndpointTrials(_ -> false);
 
     private ReconcileBenchmark(PrintStream out, int peers, Tunnel tunnel) throws IOException {
         this.out = out;
@@ -150,12 +147,7 @@ public final class ReconcileBenchmark {
                 DeviceConfig.unchanged()
                         .withPeers(
                                 PeerPlan.changes(
-                                        desired.desiredPeers(),
-                                        state.peers(),
-                                        Map.of(),
-                                        trials,
-                                        true,
-                                        Instant.now())));
+                                        desired.desiredPeers(), state.peers(), Map.of(), true)));
         state.destroy();
         Snapshot snapshot = kernel.snapshot();
         for (Change change :

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.map;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.member.MembersView;
+import warren.cluster.address.AddressOwners;
+import warren.cluster.node.Claim;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Who owns each address, which peers exist and how each is reached. An immutable, pure function of
+/// the members, the discovered paths and this node's own state.
+public final class NetworkMap {
+    /// WireGuard pads packets to a multiple of this: whitepaper section 5.4.6.
+    private static final int PADDING = 16;
+
+    /// What follows from the members alone.
+    private record Index(
+            MembersView view, Map<NodeId, Member> byId, List<Member> peers, AddressOwners owners) {}
+
+    private final ClusterDescriptor cluster;
+    private final Index index;
+    private final PathSnapshot paths;
+    private final LocalState local;
+    private final int mtu;
+
+    private NetworkMap(
+            ClusterDescriptor cluster, Index index, PathSnapshot paths, LocalState local) {
+        this.cluster = cluster;
+        this.index = index;
+        this.paths = paths;
+        this.local = local;
+        int widest =
+                paths.paths().values().stream()
+                        .mapToInt(it -> it.selected().mtu())
+                        .max()
+                        .orElse(local.linkMtu());
+        this.mtu = local.linkMtu() == 0 ? 0 : Math.max(widest, HostNetwork.MIN_MTU);
+    }
+
+    public static NetworkMap of(
+            ClusterDescriptor cluster, MembersView view, PathSnapshot paths, LocalState local) {
+        List<Member> all = view.members();
+        NodeRecord own = view.own();
+        Index index =
+                new Index(
+                        view,
+                        all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
+                        all.stream().filter(it -> it.state().isListed()).toList(),
+                        AddressOwners.of(cluster.network(), own.id(), own.content().claims(), all));
+        return new NetworkMap(cluster, index, paths, local);
+    }
+
+    /// The same as [#of] with this map's members, whose addresses are not assigned again.
+    NetworkMap with(PathSnapshot nextPaths, LocalState nextLocal) {
+        return new NetworkMap(cluster, index, nextPaths, nextLocal);
+    }
+
+    public ClusterDescriptor cluster() {
+        return cluster;
+    }
+
+    public MembersView view() {
+        return index.view;
+    }
+
+    public NodeRecord own() {
+        return index.view.own();
+    }
+
+    public PathSnapshot paths() {
+        return paths;
+    }
+
+    public LocalState local() {
+        return local;
+    }
+
+    /// Another node in any state; null if it is unknown.
+    public @Nullable Member member(NodeId id) {
+        return index.byId.get(id);
+    }
+
+    /// Another node's name, or its ID if it is unknown.
+    public String name(NodeId id) {
+        Member member = member(id);
+        return member == null ? id.toString() : member.record().name();
+    }
+
+    /// Every other node that has neither left nor been forgotten, by ID.
+    public List<Member> peers() {
+        return index.peers;
+    }
+
+    /// The nodes that the tunnel accepts packets from. Includes forgotten nodes, so that they can
+    /// reconnect.
+    public List<Member> tunnelPeers() {
+        return view().members().stream().filter(it -> it.state() != MemberState.LEFT).toList();
+    }
+
+    /// The node to which packets for a container address of either family go; null if there is
+    /// none.
+    public @Nullable NodeId owner(IpAddress address) {
+        IpAddress ipv4 = ipv4(address);
+        return ipv4 == null ? null : index.owners.owner(ipv4);
+    }
+
+    /// This node's container with an address of either family; null if there is none.
+    public @Nullable Container container(IpAddress address) {
+        IpAddress ipv4 = ipv4(address);
+        return local.containers().stream()
+                .filter(it -> it.address().equals(ipv4))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// A container's IPv6 address ends with its IPv4 address. Null for any other IPv6 address.
+    public @Nullable IpAddress ipv4(IpAddress address) {
+        IpAddress ipv4 = IpAddress.v4((int) address.low());
+        return address.isV4() || address.equals(NodeAddress.container(cluster.id(), ipv4))
+                ? ipv4
+                : null;
+    }
+
+    /// The node's IPv4 prefixes in the overlay network, except those lost to an earlier claim.
+    public List<IpPrefix> blocks(NodeRecord record) {
+        return record.content().claims().stream()
+                .map(Claim::prefix)
+                .filter(prefix -> record.id().equals(index.owners.holder(prefix)))
+                .sorted()
+                .toList();
+    }
+
+    /// The same prefixes, each followed by its IPv6 prefix.
+    public List<IpPrefix> overlayPrefixes(NodeRecord record) {
+        List<IpPrefix> all = new ArrayList<>();
+        for (IpPrefix block : blocks(record)) {
+            all.add(block);
+            all.add(NodeAddress.container(cluster.id(), block));
+        }
+        return all;
+    }
+
+    /// The node's allowed IPs in WireGuard.
+    public List<IpPrefix> allowedIps(NodeRecord record) {
+        List<IpPrefix> all = overlayPrefixes(record);
+        all.add(IpPrefix.of(NodeAddress.of(cluster.id(), record.id())));
+        return all;
+    }
+
+    /// The address from which a peer may send by VXLAN; null if it may not. This node accepts it
+    /// before it uses VXLAN itself. WireGuard must have verified the peer there: at another site
+    /// with the same subnet, the address belongs to a different host.
+    public @Nullable IpAddress vxlanSender(NodeRecord peer) {
+        PathSnapshot.Path path = paths.paths().get(peer.id());
+        IpAddress known =
+                path == null || path.verified() == null
+                        ? local.inheritedVxlan().get(peer.id())
+                        : path.verified();
+        return known != null
+                        && SharedSubnets.addresses(local.trusted(), peer.content()).contains(known)
+                ? known
+                : null;
+    }
+
+    /// Null until path discovery knows the peer. A dead peer gets no VXLAN packets: its agent may
+    /// not have learned that this node trusts the subnet, and its firewall would drop them.
+    public @Nullable SelectedPath path(NodeId id) {
+        PathSnapshot.Path path = paths.paths().get(id);
+        Member peer = member(id);
+        if (path == null || peer == null) {
+            return null;
+        }
+        if (path.selected() instanceof SelectedPath.Vxlan vxlan
+                && (peer.state() == MemberState.DEAD
+                        || !vxlan.remote().equals(vxlanSender(peer.record())))) {
+            return new SelectedPath.Direct(vxlan.endpoints(), vxlan.mtu());
+        }
+        return path.selected();
+    }
+
+    /// Whether container traffic to a peer is unencrypted.
+    public boolean usesVxlan(NodeId peer) {
+        return path(peer) instanceof SelectedPath.Vxlan;
+    }
+
+    /// The MTU of the tunnel and of containers: the largest of all paths. 0 until the tunnel runs.
+    public int mtu() {
+        return mtu;
+    }
+
+    /// The MTU of packets to a peer. WireGuard pads packets up to the tunnel's MTU, so a smaller
+    /// one is rounded down to a length that needs no padding.
+    public int mtu(NodeId peer) {
+        SelectedPath path = path(peer);
+        return path == null || path.mtu() >= mtu ? mtu : path.mtu() & -PADDING;
+    }
+}

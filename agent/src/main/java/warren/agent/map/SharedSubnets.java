@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.map;
+
+import java.util.List;
+import warren.agent.kernel.HostNetwork;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeContent;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Which trusted subnets nodes are on, and which they share. Pure.
+public final class SharedSubnets {
+    private SharedSubnets() {}
+
+    /// The trusted subnets that this node is on. It must announce all its addresses there, because
+    /// peers accept VXLAN from announced addresses only.
+    public static List<IpPrefix> own(
+            List<IpPrefix> trusted, HostNetwork underlay, List<HostPort> announced) {
+        return trusted.stream()
+                .filter(subnet -> isOn(subnet, underlay.ownAddresses(), addresses(announced)))
+                .limit(NodeContent.MAX_TRUSTED)
+                .toList();
+    }
+
+    private static boolean isOn(IpPrefix subnet, List<IpAddress> own, List<IpAddress> announced) {
+        List<IpAddress> there = own.stream().filter(subnet::contains).toList();
+        return !there.isEmpty() && announced.containsAll(there);
+    }
+
+    /// A peer's addresses on the subnets that both nodes trust.
+    ///
+    /// @param own this node's
+    public static List<IpAddress> addresses(List<IpPrefix> own, NodeContent peer) {
+        List<IpPrefix> shared = own.stream().filter(peer.trusted()::contains).toList();
+        return addresses(peer.endpoints()).stream()
+                .filter(address -> shared.stream().anyMatch(subnet -> subnet.contains(address)))
+                .toList();
+    }
+
+    /// Those that are addresses, and not names.
+    public static List<IpAddress> addresses(List<HostPort> endpoints) {
+        return endpoints.stream().filter(HostPort::isLiteral).map(HostPort::address).toList();
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.metrics;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import warren.agent.diagnostics.AddressTable;
+import warren.agent.diagnostics.Health;
+import warren.agent.diagnostics.PeerSummary;
+import warren.agent.diagnostics.StatusReport;
+import warren.agent.host.Host;
+import warren.agent.kernel.ByteCounts;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
+import warren.agent.names.Names;
+import warren.cluster.node.NodeId;
+import warren.control.AddressPrefix;
+import warren.control.AddressReport;
+import warren.control.KeyStatus;
+import warren.control.Membership;
+import warren.tunnel.uapi.TunnelCounters;
+
+/// Collects the metrics of a running node, one scrape at a time. Thread-safe.
+///
+/// @param perPeer whether to add the series of each peer
+public record NodeMetrics(
+        Host host,
+        LiveMap map,
+        GossipLoop gossip,
+        StatusReport report,
+        Health health,
+        Names names,
+        Supplier<KeyStatus> key,
+        boolean perPeer,
+        PathTraffic traffic) {
+    public synchronized Scrape scrape() throws IOException {
+        Scrape scrape = new Scrape(true, health.assessWithoutWaiting().findings());
+        AddressReport addresses = new AddressTable(map.get()).report(false);
+        List<PeerSummary> peers = report.recentPeers();
+        addNode(scrape);
+        addAddresses(scrape, addresses);
+        addTraffic(scrape, peers);
+        Map<NodeId, Long> latencies = Map.of();
+        try {
+            latencies = gossip.latencies();
+            gossip.drops()
+                    .forEach(
+                            (reason, count) ->
+                                    scrape.add(
+                                            Metric.WARREN_GOSSIP_DROPPED_TOTAL,
+                                            count,
+                                            reason.name().toLowerCase(Locale.ROOT)));
+        } catch (IOException _) {
+            // The problems include a stalled gossip loop.
+        }
+        PeerMetrics others = new PeerMetrics(peers, latencies);
+        others.addSummary(scrape);
+        if (perPeer) {
+            others.addEach(scrape);
+            new WireguardMetrics(host.tunnel().interfaceName(), peers).addTo(scrape);
+        }
+        return scrape;
+    }
+
+    private void addNode(Scrape scrape) {
+        Membership self = report.membership();
+        KeyStatus key = this.key.get();
+        scrape.info(
+                Metric.WARREN_NODE_INFO,
+                self.name(),
+                self.id(),
+                self.cluster(),
+                host.tunnel().kind());
+        scrape.info(Metric.WIREGUARD_DEVICE_INFO, host.tunnel().interfaceName(), key.publicKey());
+        scrape.add(Metric.WARREN_KEY_AGE_SECONDS, key.ageSeconds());
+        scrape.add(Metric.WARREN_SECRET_EPOCH, gossip.keyring().newest().number());
+        scrape.add(Metric.WARREN_CONTAINERS, map.get().local().containers().size());
+        names.queries()
+                .forEach(
+                        (result, count) ->
+                                scrape.add(Metric.WARREN_DNS_QUERIES_TOTAL, count, result));
+    }
+
+    private static void addAddresses(Scrape scrape, AddressReport addresses) {
+        List<AddressPrefix> own = addresses.owners().getFirst().prefixes();
+        scrape.add(
+                Metric.WARREN_ADDRESSES_OWNED, own.stream().mapToLong(AddressPrefix::size).sum());
+        scrape.add(
+                Metric.WARREN_ADDRESSES_USED,
+                own.stream().mapToLong(it -> Objects.requireNonNullElse(it.inUse(), 0L)).sum());
+        scrape.add(Metric.WARREN_NETWORK_ADDRESSES, addresses.size());
+        scrape.add(Metric.WARREN_NETWORK_ADDRESSES_CLAIMED, addresses.claimed());
+    }
+
+    private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
+        Map<String, ByteCounts> byPath = new HashMap<>(traffic.update(peers));
+        byPath.put("vxlan", host.linkBytes(VxlanDevice.NAME));
+        byPath.forEach(
+                (path, bytes) -> {
+                    scrape.add(Metric.WARREN_RECEIVE_BYTES_TOTAL, bytes.received(), path);
+                    scrape.add(Metric.WARREN_TRANSMIT_BYTES_TOTAL, bytes.sent(), path);
+                });
+        TunnelCounters counters = host.tunnel().counters();
+        if (counters != null) {
+            scrape.add(Metric.WARREN_TUNNEL_HANDSHAKES_TOTAL, counters.handshakes());
+            counters.drops()
+                    .forEach(
+                            (reason, count) ->
+                                    scrape.add(
+                                            Metric.WARREN_TUNNEL_DROPPED_PACKETS_TOTAL,
+                                            count,
+                                            reason));
+        }
+    }
+}

@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.cni.CniEngine;
+import warren.agent.config.AgentConfig;
+import warren.agent.config.ServiceSettings;
+import warren.agent.container.Attacher;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerRecovery;
+import warren.agent.container.Containers;
+import warren.agent.diagnostics.Diagnostics;
+import warren.agent.diagnostics.DuplicateNodes;
+import warren.agent.diagnostics.LocalHealth;
+import warren.agent.diagnostics.LocalHealth.Check;
+import warren.agent.diagnostics.RouteHealth;
+import warren.agent.diagnostics.StatusReport;
+import warren.agent.diagnostics.TrustMismatches;
+import warren.agent.diagnostics.VersionReport;
+import warren.agent.engine.DockerEngine;
+import warren.agent.engine.NamedNetworks;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
+import warren.agent.invitation.Invitations;
+import warren.agent.kernel.Kernel;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.JoinDialer;
+import warren.agent.member.JoinServer;
+import warren.agent.member.MemberListener;
+import warren.agent.member.PendingPeerDialer;
+import warren.agent.member.Rejoiner;
+import warren.agent.member.SecretRotator;
+import warren.agent.metrics.NodeMetrics;
+import warren.agent.metrics.PathTraffic;
+import warren.agent.names.Names;
+import warren.agent.peer.KeyNotices;
+import warren.agent.peer.PathLoop;
+import warren.agent.reconcile.Attachments;
+import warren.agent.reconcile.ContainerStep;
+import warren.agent.reconcile.FirewallStep;
+import warren.agent.reconcile.KernelStep;
+import warren.agent.reconcile.KeyRotation;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.RecordPublisher;
+import warren.agent.reconcile.TrustedSubnets;
+import warren.agent.reconcile.TunnelStep;
+import warren.agent.reconcile.VxlanStep;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.SavedNode;
+import warren.agent.store.SettingsFile;
+import warren.agent.tunnel.KeyOwners;
+import warren.agent.tunnel.TunnelKeys;
+import warren.cluster.gossip.Gossip;
+import warren.cluster.join.JoinToken;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+import warren.linux.route.NetworkEvent;
+import warren.net.IpAddress;
+
+/// Creates the components of a running node and connects them. Each is given what it uses; only
+/// [JoinedNode], which starts and stops them, and the [Daemon] see this object.
+final class NodeComponents {
+    final Host host;
+    final AgentConfig config;
+    final SavedNode node;
+    final NodeFiles files;
+    final Kernel kernel;
+    final Attacher attacher;
+    final GossipLoop gossip;
+    final LiveMap map;
+    final PathLoop paths;
+    final Names names;
+    final KeyRotation keyRotation;
+    final Reconciler reconciler;
+    final Attachments attachments;
+    final DockerEngine docker;
+    final CniEngine cni;
+    final ClockWatch clock;
+    final Rejoiner rejoiner;
+    final PendingPeerDialer pendingDialer;
+    final Invitations invitations;
+    final JoinServer joinServer;
+    final SecretRotator secretRotator;
+    final StatusReport report;
+    final LocalHealth health;
+    final Diagnostics diagnostics;
+    final NodeMetrics metrics;
+    final NodeApiHandler api;
+    final RepeatedJoin repeatedJoin;
+    private final SettingsFile settings;
+    private final PacketFilter filter;
+    private final KeyOwners keyOwners;
+    private final RecordPublisher publisher;
+    private final NamedNetworks networks;
+    private final RouteHealth routes;
+
+    NodeComponents(
+            Host host,
+            AgentConfig config,
+            SavedNode node,
+            NodeFiles files,
+            Kernel kernel,
+            Attacher attacher)
+            throws IOException {
+        this.host = host;
+        this.config = config;
+        this.node = node;
+        this.files = files;
+        this.kernel = kernel;
+        this.attacher = attacher;
+        ClusterDescriptor cluster = node.cluster();
+        NodeId self = node.identity().id();
+        ServiceSettings services = config.services();
+        int port = config.tunnelPort();
+
+        new ContainerRecovery(files.directory(), config.runDirectory(), node, host.random())
+                .run(kernel);
+        Containers containers =
+                new Containers(
+                        files.directory(),
+                        attacher,
+                        cluster.id(),
+                        cluster.network(),
+                        self,
+                        host.random());
+        keyOwners = new KeyOwners(files);
+        settings = new SettingsFile(files, node.settings());
+        gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
+        containers.avoid(gossip::pendingPeers);
+        map = new LiveMap(cluster, gossip::view);
+        KeyNotices notices =
+                new KeyNotices(node.identity(), host.random(), gossip::learn, this::wake);
+        Path relay = config.runDirectory().resolve("relay");
+        paths = new PathLoop(host, cluster.id(), relay, config.relayMbit(), notices, this::wake);
+        keyRotation =
+                new KeyRotation(
+                        host,
+                        files,
+                        gossip,
+                        notices::hasConfirmed,
+                        services.keyRotation().orElse(null));
+        filter = host.openFilter(config.runDirectory());
+        names = new Names(host, map, gossip, services.dnsIpv6());
+
+        var trusted = new TrustedSubnets(config.trusted(), cluster.network().prefix(), settings);
+        var containerStep = new ContainerStep(containers, map, names);
+        var vxlan = new VxlanStep(kernel, filter, map);
+        var firewall =
+                new FirewallStep(
+                        kernel,
+                        filter,
+                        vxlan,
+                        host.tunnel(),
+                        () -> paths.ports(port),
+                        config.served());
+        var keys = new TunnelKeys(node.identity(), node.secrets().getFirst());
+        var tunnel =
+                new TunnelStep(
+                        host.tunnel(), kernel, self, node.tunnelKey(), port, keys, keyOwners);
+        publisher = new RecordPublisher(config, settings, trusted, containers, gossip, map);
+        reconciler =
+                new Reconciler(
+                        host,
+                        map,
+                        gossip::keyring,
+                        paths,
+                        keyRotation,
+                        publisher,
+                        containerStep,
+                        firewall,
+                        tunnel,
+                        new KernelStep(kernel, vxlan));
+
+        attachments = new Attachments(host, map, containerStep, reconciler);
+        docker =
+                new DockerEngine(
+                        host,
+                        files,
+                        cluster,
+                        attachments,
+                        gossip.networks(),
+                        services.dockerSocket());
+        gossip.networks().onChange(docker::wake);
+        networks = new NamedNetworks(host, cluster.network(), gossip, docker, this::containers);
+        cni = new CniEngine(files, cluster, attachments);
+
+        clock = new ClockWatch(host, keyRotation::clockWentBack);
+        rejoiner = new Rejoiner(host, node, gossip, this::welcome);
+        pendingDialer = new PendingPeerDialer(host, gossip, rejoiner);
+        invitations =
+                new Invitations(
+                        host,
+                        node,
+                        files,
+                        gossip,
+                        rejoiner::exclusionReason,
+                        publisher::localSeeds);
+        joinServer =
+                new JoinServer(
+                        host, node, gossip, rejoiner::exclusionReason, new Listener(), invitations);
+        secretRotator =
+                new SecretRotator(host, files, gossip, services.secretRotation().orElse(null));
+        BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
+        repeatedJoin =
+                new RepeatedJoin(
+                        cluster.id(), gossip, rejoiner, reconciler, settings, port, overlap);
+
+        routes = new RouteHealth(host, cluster, overlap);
+        health = new LocalHealth(host, map);
+        report =
+                new StatusReport(host, map, gossip, paths, secretRotator, reconciler::observePeers);
+        diagnostics =
+                new Diagnostics(
+                        host, map, gossip, paths, report, health, filter, names, rejoiner, port);
+        metrics =
+                new NodeMetrics(
+                        host,
+                        map,
+                        gossip,
+                        report,
+                        diagnostics.health(),
+                        names,
+                        keyRotation::status,
+                        services.metricsPerPeer(),
+                        new PathTraffic());
+        var endpoints = new NodeEndpoints(gossip, reconciler, settings, cluster, port);
+        api =
+                new NodeApiHandler(
+                        map,
+                        gossip,
+                        rejoiner,
+                        reconciler,
+                        keyRotation,
+                        trusted,
+                        endpoints,
+                        attachments,
+                        names,
+                        docker,
+                        cni,
+                        report,
+                        diagnostics,
+                        this::token,
+                        invitations,
+                        networks);
+        registerFindings();
+    }
+
+    private void registerFindings() {
+        health.add(
+                Check.AGENT,
+                () -> {
+                    List<Finding> found =
+                            reconciler.problems(); // a failed pass explains the socket
+                    return found.isEmpty() ? gossip.listenProblems() : found;
+                });
+        health.add(Check.AGENT, host::outdatedProcesses);
+        health.add(Check.MEMBER, rejoiner::problems);
+        health.add(
+                Check.MEMBER,
+                () -> DuplicateNodes.sameIdentity(gossip.status().clones(), gossip.view()));
+        health.add(
+                Check.MEMBER,
+                () -> VersionReport.problems(gossip.status().unreadable(), map.get()));
+        health.add(Check.MEMBER, gossip::problems);
+        health.add(Check.MEMBER, keyOwners::problems);
+        health.add(Check.MEMBER, keyRotation::problems);
+        health.add(Check.MEMBER, () -> DuplicateNodes.sameName(gossip.view()));
+        health.add(Check.MEMBER, joinServer::problems);
+        health.add(Check.MEMBER, pendingDialer::problems);
+        health.add(Check.ENDPOINT, publisher::problems);
+        health.add(Check.ROUTES, routes::problems);
+        health.add(Check.FIREWALL, filter::problems);
+        health.addSingle(Check.CLOCK, clock::problem);
+        health.add(Check.PATHS, () -> TrustMismatches.findings(gossip.view()));
+        health.addSingle(Check.PATHS, () -> TrustMismatches.vxlanBlocked(map.get(), filter));
+        health.add(Check.PATHS, paths::problems);
+        health.add(Check.CONTAINERS, () -> docker.markerProblems(containers()));
+        health.add(Check.CONTAINERS, docker::problems);
+        health.add(Check.CONTAINERS, cni::problems);
+        health.add(Check.CONTAINERS, networks::problems);
+        health.add(Check.CONTAINERS, names::problems);
+    }
+
+    List<Container> containers() {
+        return map.get().local().containers();
+    }
+
+    private JoinToken token() throws IOException {
+        List<HostPort> fallbacks = new ArrayList<>(publisher.localSeeds());
+        // The first seed is the address given to `join --via`, if any.
+        settings.current().seeds().stream().limit(1).forEach(fallbacks::add);
+        return joinServer.token(fallbacks);
+    }
+
+    void kernelChanged(NetworkEvent event) {
+        routes.kernelChanged();
+        reconciler.kernelChanged(event);
+    }
+
+    private void wake() {
+        reconciler.wake();
+    }
+
+    /// Adds what the join exchange returned, before the first pass of the reconciler.
+    void welcome(JoinDialer.Welcome welcome) throws IOException {
+        if (!isInTunnel(welcome.responder())) {
+            paths.joinedAt(welcome.joined().responder().id(), welcome.responder());
+        }
+        gossip.welcomed(welcome.joined());
+        reconciler.passNow();
+    }
+
+    private final class Listener implements MemberListener {
+        @Override
+        public void membersChanged() {
+            reconciler.wake();
+        }
+
+        @Override
+        public void foreignRecord(long instance) {
+            clock.foreign(instance);
+        }
+
+        @Override
+        public void recoveryDue(@Nullable NodeRecord target) {
+            rejoiner.recover(target);
+        }
+
+        @Override
+        public void secretDue(NodeRecord holder, int under) {
+            rejoiner.fetchSecret(holder, under);
+        }
+
+        /// Where the newcomer came from is no endpoint to try: if a NAT is there, what comes
+        /// unasked may cost it its port.
+        @Override
+        public void installed(NodeId joiner, IpAddress source) throws IOException {
+            if (!isInTunnel(source)) { // inside the tunnel it is a peer already
+                reconciler.passNow();
+            }
+        }
+    }
+
+    private boolean isInTunnel(IpAddress address) {
+        return NodeAddress.nodes(node.cluster().id()).contains(address);
+    }
+}

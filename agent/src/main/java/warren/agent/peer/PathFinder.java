@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.host.Deadlines;
+import warren.agent.host.ProbeSocket;
+import warren.agent.map.LocalNat;
+import warren.agent.map.PathSnapshot;
+import warren.cluster.node.BoundedMap;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+
+/// Holds the [Peer]s. Sends the probes that they and the [Relays] want, delivers the replies and
+/// builds the [PathSnapshot]. Confined to the `paths` loop.
+///
+/// It visits up to a thousand peers several times a second, so what depends on all of them is
+/// recomputed only when the summary of one has changed.
+final class PathFinder {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /// The pause between two recomputations, per peer. One takes about a hundredth of that.
+    private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /// How long peers may take to learn that this node trusts a subnet. Until then they drop its
+    /// VXLAN packets.
+    private static final long TRUST_SPREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_PENDING = 10_000;
+
+    interface Outbox {
+        /// Sends a small probe and returns its counter, or -1 if the peer has no key yet.
+        long send(Peer peer, Endpoint to, int hops);
+    }
+
+    private enum Purpose {
+        /// Tests an endpoint of the peer's tunnel.
+        REACH,
+        /// Asks the peer to relay to this node.
+        REGISTER,
+        /// Asks the peer, through the tunnel, to probe this node.
+        CALL
+    }
+
+    private record PendingProbe(NodeId peer, Endpoint to, Purpose purpose) {}
+
+    private final Outbox outbox;
+    private final long startNanos;
+    private final NavigableMap<NodeId, Peer> peers = new TreeMap<>();
+    private final Relays relays = new Relays();
+    private final RelayEndpoints relayEndpoints = new RelayEndpoints();
+    private final RelaySelector selector = new RelaySelector(relays, relayEndpoints, peers);
+    private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
+    private @Nullable Topology topology;
+    private PathSnapshot snapshot = PathSnapshot.NONE;
+
+    /// Whether [#arrange] has something to do that no summary shows.
+    private boolean changed;
+
+    private long arrangeNanos;
+    private long trustKnownNanos;
+
+    PathFinder(Outbox outbox, long nowNanos) {
+        this.outbox = outbox;
+        this.startNanos = nowNanos;
+        this.arrangeNanos = nowNanos;
+        this.trustKnownNanos = nowNanos;
+    }
+
+    Collection<Peer> peers() {
+        return peers.values();
+    }
+
+    @Nullable Peer peer(NodeId id) {
+        return peers.get(id);
+    }
+
+    PathSnapshot snapshot() {
+        return snapshot;
+    }
+
+    void updateTopology(Topology next, long nowNanos) {
+        Topology before = topology;
+        topology = next;
+        changed = true;
+        if (!(before == null ? List.of() : before.trusted()).containsAll(next.trusted())) {
+            trustKnownNanos = nowNanos + TRUST_SPREAD_NANOS;
+        }
+        selector.adopt(next.relays());
+        peers.keySet()
+                .retainAll(
+                        next.members().stream().map(PeerEndpoints::id).collect(Collectors.toSet()));
+        for (PeerEndpoints member : next.members()) {
+            peers.computeIfAbsent(
+                            member.id(), _ -> new Peer(next, member, relayEndpoints, nowNanos))
+                    .update(next, member, Deadlines.later(trustKnownNanos, nowNanos), nowNanos);
+        }
+        if (before != null
+                && !before.underlay().ownAddresses().equals(next.underlay().ownAddresses())) {
+            relays.remind(nowNanos); // this node has moved, and no member knows where to
+            peers.values().forEach(peer -> peer.path().moved(nowNanos));
+        }
+    }
+
+    /// Takes the tunnel's peers, and updates the snapshot at once.
+    void observe(Map<NodeId, PeerState> states, Instant now, long nowNanos) {
+        relayEndpoints.clear();
+        for (Peer peer : peers.values()) {
+            peer.endpoints().direct().forEach(at -> relayEndpoints.add(peer.id(), at));
+        }
+        states.forEach(
+                (id, state) -> {
+                    if (state.endpoint() != null) {
+                        relayEndpoints.add(id, state.endpoint());
+                    }
+                });
+        peers.values().forEach(peer -> peer.observe(states.get(peer.id()), now, nowNanos));
+        changed |= renew(nowNanos);
+        if (changed) {
+            snapshot = describe(nowNanos);
+        }
+    }
+
+    /// Handles a peer's probe, and returns whether to call [#run] now.
+    boolean probedBy(Peer peer, Endpoint from, long nowNanos) {
+        if (peer.kind(from.withoutSource()) == PeerPath.Kind.RELAY) {
+            return false; // a relay verifies this node's endpoint, and wants no path
+        }
+        return from.address().equals(inside(peer))
+                ? peer.path().called(nowNanos)
+                : peer.path().askedFrom(from.withoutSource(), nowNanos);
+    }
+
+    private IpAddress inside(Peer peer) {
+        return NodeAddress.of(Objects.requireNonNull(topology).cluster().id(), peer.id());
+    }
+
+    /// Handles the reply to any probe, and returns whether to call [#run] now.
+    ///
+    /// @param seen the probe's source as the peer saw it
+    boolean answered(Peer peer, long counter, Endpoint from, Endpoint seen, long nowNanos) {
+        PendingProbe request = pending.get(counter);
+        if (request == null) { // an MTU or VXLAN probe, or a replay: it changes no endpoint
+            Endpoint at = from.withoutSource();
+            if (at.equals(peer.path().current())) {
+                changed |= peer.reached(at, seen, nowNanos);
+            }
+            VxlanProbe vxlan = peer.vxlan();
+            return vxlan != null
+                    && Objects.requireNonNull(topology).underlay().has(seen.address()) // no NAT
+                    && vxlan.answered(counter, nowNanos);
+        }
+        if (!request.peer().equals(peer.id())) {
+            return false;
+        }
+        pending.remove(counter);
+        switch (request.purpose()) {
+            case REACH -> changed |= peer.reached(request.to(), seen, nowNanos);
+            case REGISTER -> {
+                relays.answered(peer.id(), nowNanos);
+                Endpoint tunnel = peer.path().current();
+                if (peer.registered(seen) && tunnel != null && peer.summary().isDirect()) {
+                    // This node's NAT mapping has changed, and other members need the new one.
+                    send(peer, tunnel, Purpose.REACH, 0);
+                }
+            }
+            case CALL -> peer.path().answeredInside(nowNanos);
+        }
+        return true;
+    }
+
+    /// Sends the probes that are due, and returns when to call again.
+    long run(long nowNanos) {
+        relays.dueProbes(nowNanos)
+                .forEach(
+                        (id, at) -> {
+                            Peer relay = peers.get(id);
+                            if (relay != null) { // or it has just left
+                                send(relay, at, Purpose.REGISTER, 0);
+                            }
+                        });
+        Set<Endpoint> inUse = new HashSet<>();
+        for (Peer peer : peers.values()) {
+            probe(peer, nowNanos);
+            if (peer.path().activity().isBusy(nowNanos) && peer.path().isRelayed()) {
+                inUse.add(Objects.requireNonNull(peer.path().current()));
+            }
+        }
+        relays.use(inUse, nowNanos);
+        if (arrangeNanos - nowNanos > 0) {
+            return Deadlines.earlier(arrangeNanos, dueNanos(nowNanos));
+        }
+        arrangeNanos = nowNanos + peers.size() * PAUSE_NANOS;
+        boolean unadvertised = snapshot.nat() != null && !snapshot.nat().advertised();
+        if ((renew(nowNanos) || selector.isStale() || changed || unadvertised)
+                && topology != null) {
+            arrange(topology.self(), nowNanos);
+        }
+        return dueNanos(nowNanos);
+    }
+
+    private void probe(Peer peer, long nowNanos) {
+        PeerPath.Round round = peer.path().next(nowNanos);
+        round.direct().forEach(at -> send(peer, at, Purpose.REACH, round.hops()));
+        if (round.call()) {
+            send(peer, Endpoint.of(inside(peer), NftRuleset.INSIDE_PORT), Purpose.CALL, 0);
+        }
+        VxlanProbe vxlan = peer.vxlan();
+        if (vxlan != null) {
+            vxlan.run(to -> outbox.send(peer, to, ProbeSocket.HOPS), nowNanos);
+        }
+    }
+
+    private void send(Peer peer, Endpoint to, Purpose purpose, int hops) {
+        long counter = outbox.send(peer, to, hops == 0 ? ProbeSocket.HOPS : hops);
+        if (counter >= 0) {
+            pending.put(counter, new PendingProbe(peer.id(), to, purpose));
+        }
+    }
+
+    private long dueNanos(long nowNanos) {
+        long next = Deadlines.earlier(nowNanos + PERIOD_NANOS, relays.dueNanos(nowNanos));
+        for (Peer peer : peers.values()) {
+            VxlanProbe vxlan = peer.vxlan();
+            next = Deadlines.earlier(next, peer.path().dueNanos(nowNanos));
+            next = vxlan == null ? next : Deadlines.earlier(next, vxlan.dueNanos());
+        }
+        return next;
+    }
+
+    /// Updates all summaries, and returns whether one has changed.
+    private boolean renew(long nowNanos) {
+        boolean any = false;
+        for (Peer peer : peers.values()) {
+            any |= peer.renew(nowNanos);
+        }
+        return any;
+    }
+
+    /// Selects relays, tells each peer which it may use, and updates the snapshot.
+    private void arrange(NodeId self, long nowNanos) {
+        changed = false;
+        selector.select(self, nowNanos);
+        for (Peer peer : peers.values()) {
+            peer.path().know(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
+        }
+        snapshot = describe(nowNanos);
+    }
+
+    private PathSnapshot describe(long nowNanos) {
+        Map<NodeId, PathSnapshot.Path> paths = new HashMap<>();
+        peers.forEach((id, peer) -> paths.put(id, peer.describe()));
+        LocalNat nat =
+                LocalNat.of(
+                        peers.values().stream()
+                                .flatMap(it -> Stream.ofNullable(it.summary().outside()))
+                                .toList(),
+                        peers.values().stream().anyMatch(Peer::seesNoNat),
+                        !selector.named().isEmpty() || nowNanos - startNanos >= Peer.AWAITED_NANOS);
+        return new PathSnapshot(paths, selector.named(), nat);
+    }
+}

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.host.Deadlines;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.agent.host.ProbeSocket;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.tunnel.DevicePeers;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.WireguardKeys;
+import warren.cluster.probe.KeyNotice;
+import warren.cluster.probe.Probe;
+import warren.control.Finding;
+import warren.net.DeviceState;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PrivateKey;
+
+/// The thread `paths`, which owns all peer state. The reconciler hands it the map and the tunnel's
+/// counters, and reads back a [PathSnapshot]. Public methods may be called from any thread.
+public final class PathLoop {
+    private static final Logger LOG = System.getLogger(PathLoop.class.getName());
+
+    /// Events this close together cause one run of the [PathFinder].
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// A flood of probes must not hold up the reconciler for longer.
+    private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Host host;
+    private final Loop loop;
+    private final ClusterId cluster;
+    private final boolean relays;
+    private final Runnable onChange;
+    private final EndpointNames names;
+    private final Map<NodeId, IpAddress> joinAddresses = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable Topology> nextTopology = new AtomicReference<>();
+
+    // Owned by the loop.
+    private final Prober prober;
+    private final PathFinder finder;
+    private final RelayRegistrar registrar;
+    private final KeyNotices notices;
+    private long findNanos;
+
+    // Read by any thread.
+    private volatile @Nullable RelayServer relay;
+    private volatile PathSnapshot snapshot = PathSnapshot.NONE;
+    private volatile Map<NodeId, Contact> contacts = Map.of();
+
+    /// @param relayMbit the most to forward for others, in 10⁶ bits a second; 0 to refuse
+    /// @param onChange called when the snapshot or the addresses of a DNS name have changed
+    public PathLoop(
+            Host host,
+            ClusterId cluster,
+            Path relayDirectory,
+            int relayMbit,
+            KeyNotices notices,
+            Runnable onChange) {
+        this.host = host;
+        this.loop = host.loop("paths", this::onTimer);
+        this.cluster = cluster;
+        this.relays = relayMbit > 0;
+        this.onChange = onChange;
+        this.names = new EndpointNames(onChange);
+        this.prober = new Prober(host.instant());
+        this.finder = new PathFinder(prober, host.nanoTime());
+        this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
+        this.notices = notices;
+        this.findNanos = host.nanoTime();
+    }
+
+    public void start() throws IOException {
+        prober.start(host.openProbes((from, datagram) -> enqueue(from, datagram, false)));
+        if (relays) {
+            registrar.resume();
+            ProbeSocket socket = host.openProbes((from, datagram) -> enqueue(from, datagram, true));
+            relay = new RelayServer(registrar, prober, notices, socket);
+        } else {
+            registrar.end();
+        }
+        loop.start();
+    }
+
+    public void stop() {
+        loop.stop(TIMEOUT);
+        prober.close();
+        notices.clear();
+        RelayServer server = relay;
+        if (server != null) {
+            server.socket().close();
+        }
+    }
+
+    /// Stops the relay, whose process otherwise outlives the agent.
+    public void stopRelay() throws IOException {
+        loop.run(registrar::end, TIMEOUT);
+    }
+
+    /// The ports between which the ruleset redirects probes.
+    public NftRuleset.Ports ports(int tunnel) {
+        RelayServer server = relay;
+        return new NftRuleset.Ports(
+                tunnel, prober.socket().port(), server == null ? 0 : server.socket().port());
+    }
+
+    public List<Finding> problems() {
+        return Stream.ofNullable(registrar.problem()).toList();
+    }
+
+    public PathSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /// At most a few seconds old.
+    public Contact contact(NodeId peer) {
+        return contacts.getOrDefault(peer, Contact.NONE);
+    }
+
+    /// Whether the tunnel sends much to some peer, so that a dead path should be noticed soon.
+    public boolean isBusy() {
+        return prober.isBusy();
+    }
+
+    /// Adds the address at which a member answered a join exchange to its candidates.
+    public void joinedAt(NodeId member, IpAddress address) {
+        joinAddresses.put(member, address);
+    }
+
+    /// Takes effect with the next [#observe].
+    public void setMembers(NetworkMap map, HostNetwork underlay) {
+        setTopology(Topology.of(map, underlay, names, joinAddresses, host.nanoTime()));
+    }
+
+    void setTopology(Topology topology) {
+        nextTopology.set(topology);
+    }
+
+    /// Takes the device's state, which the caller may wipe afterwards. Waits until the snapshot
+    /// reflects it, so that a new peer is added to the tunnel together with its endpoint.
+    public void observe(DeviceState device) {
+        Map<NodeId, PeerState> states = DevicePeers.byNode(cluster, device);
+        PrivateKey key = copy(device.privateKey());
+        if (!loop.offer(() -> observe(states, key)) && key != null) {
+            key.destroy();
+        }
+        try {
+            loop.run(() -> {}, OBSERVE_TIMEOUT);
+        } catch (IOException e) { // `onChange` follows when the loop has caught up
+            LOG.log(Level.DEBUG, "paths are late reason={0}", e.getMessage());
+        }
+    }
+
+    private static @Nullable PrivateKey copy(@Nullable PrivateKey key) {
+        if (key == null) {
+            return null;
+        }
+        byte[] bytes = key.toBytes();
+        PrivateKey copy = new PrivateKey(bytes);
+        Arrays.fill(bytes, (byte) 0);
+        return copy;
+    }
+
+    private void observe(Map<NodeId, PeerState> states, @Nullable PrivateKey key) {
+        Topology topology = nextTopology.getAndSet(null);
+        if (topology != null) {
+            finder.updateTopology(topology, host.nanoTime());
+        }
+        if (key != null) {
+            prober.updateKeys(finder.peers(), states, key, host.nanoTime());
+            key.destroy();
+        }
+        finder.observe(states, host.instant(), host.nanoTime());
+        contacts =
+                finder.peers().stream()
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        Peer::id, it -> it.path().activity().contact()));
+        if (key != null) { // a new device has no peers yet, and the relay must keep its members
+            sessionsChanged();
+        }
+        publish();
+        findSoon();
+    }
+
+    /// Takes the records whose keys the tunnel now uses.
+    public void keysApplied(NetworkMap map) {
+        loop.offer(
+                () -> {
+                    notices.update(
+                            map.own(), map.tunnelPeers(), prober.socket()::send, host.nanoTime());
+                    sessionsChanged();
+                    loop.dueBy(host.nanoTime());
+                });
+    }
+
+    private void sessionsChanged() {
+        Map<NodeId, WireguardKeys> keys = new HashMap<>();
+        for (Peer peer : finder.peers()) {
+            ProbeSession session = peer.session();
+            if (session != null) {
+                keys.put(
+                        peer.id(),
+                        new WireguardKeys(session.publicKey(), notices.nextKey(peer.id())));
+                if (session.hasEndpoint()) {
+                    notices.locate(peer.id(), session.endpoint(), host.nanoTime());
+                }
+            }
+        }
+        registrar.update(keys);
+    }
+
+    /// Probes a peer's agent at the tunnel's endpoint, without waiting.
+    ///
+    /// @return tells later whether the reply has arrived; null if no direct path was probed
+    public Supplier<@Nullable Boolean> test(NodeId id) {
+        AtomicReference<@Nullable AtomicBoolean> reply = new AtomicReference<>();
+        loop.offer(
+                () -> {
+                    Peer peer = finder.peer(id);
+                    ProbeSession session = peer == null ? null : peer.session();
+                    if (peer != null
+                            && session != null
+                            && session.hasEndpoint()
+                            && peer.kind(session.endpoint().withoutSource())
+                                    != PeerPath.Kind.RELAY) {
+                        reply.set(
+                                session.expectReply(
+                                        prober.send(peer, session.endpoint(), ProbeSocket.HOPS)));
+                    }
+                });
+        return () -> Optional.ofNullable(reply.get()).map(AtomicBoolean::get).orElse(null);
+    }
+
+    /// Keeps only the head of a probe: thousands of 64 KiB may wait.
+    private void enqueue(Endpoint from, byte[] datagram, boolean atRelay) {
+        RelayServer server = atRelay ? relay : null;
+        if (atRelay && server == null) {
+            return; // still starting
+        }
+        byte[] head = Probe.head(datagram);
+        if (head != null) {
+            loop.offer(() -> receive(from, head, server));
+        }
+        KeyNotice.Header header = KeyNotice.Header.of(datagram);
+        if (header != null && server != null) {
+            loop.offer(() -> server.forward(from, header, datagram));
+        } else if (header != null) {
+            loop.offer(
+                    () ->
+                            notices.receive(
+                                    header,
+                                    datagram,
+                                    from,
+                                    prober.socket()::send,
+                                    host.nanoTime()));
+        }
+    }
+
+    private void receive(Endpoint from, byte[] head, @Nullable RelayServer server) {
+        Prober.Received received = prober.read(head);
+        if (received == null) {
+            return;
+        }
+        Probe probe = received.probe();
+        ProbeSession session = received.session();
+        Endpoint seen = probe.seen();
+        if (server != null) {
+            server.receive(from, received);
+            if (!registrar.isRunning()) { // its process may have to start
+                loop.dueBy(host.nanoTime());
+            }
+        } else if (seen != null) {
+            session.answered(probe, host.nanoTime());
+            loop.dueBy(session.dueNanos());
+            if (finder.answered(received.peer(), probe.counter(), from, seen, host.nanoTime())) {
+                findSoon();
+            }
+        } else if (session.isNew(probe)) {
+            prober.socket()
+                    .send(from, new Probe(probe.size(), probe.counter(), from).seal(session.key()));
+            if (finder.probedBy(received.peer(), from, host.nanoTime())) {
+                findSoon();
+            }
+        }
+    }
+
+    private void findSoon() {
+        findNanos = Deadlines.earlier(findNanos, host.nanoTime() + GATHER_NANOS);
+        loop.dueBy(findNanos);
+    }
+
+    private long onTimer(long nowNanos) {
+        if (findNanos - nowNanos <= 0) {
+            findNanos = finder.run(nowNanos);
+            publish();
+        }
+        long next = prober.measure(finder.peers(), this::findSoon, nowNanos);
+        next = Deadlines.earlier(next, registrar.check(nowNanos));
+        next = Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
+        return Deadlines.earlier(next, findNanos);
+    }
+
+    private void publish() {
+        if (!finder.snapshot().equals(snapshot)) {
+            snapshot = finder.snapshot();
+            onChange.run();
+        }
+    }
+}

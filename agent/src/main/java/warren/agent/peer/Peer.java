@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SelectedPath;
+import warren.cluster.node.BoundedMap;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+
+/// Everything that path discovery knows about one member. Confined to the `paths` loop.
+final class Peer {
+    /// How long a new peer behind a NAT waits for an endpoint that answers a probe. A handshake
+    /// sent in vain would cost it five seconds.
+    static final long AWAITED_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /// How long a member that others reach is unreachable before this node looks for relays.
+    private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// What relay selection and the published path depend on. Cheap to build and compare.
+    ///
+    /// @param at the endpoint in use
+    /// @param relay the member that forwards there; null if the path is direct
+    /// @param outside this node's public endpoint as the peer sees it; null without a NAT
+    /// @param awaited whether the first endpoint is still being probed for
+    /// @param cutOff whether others reach the peer and this node does not
+    /// @param mtu as measured; 0 if unknown
+    record Summary(
+            @Nullable Endpoint at,
+            @Nullable NodeId relay,
+            @Nullable Endpoint pending,
+            @Nullable Endpoint verified,
+            boolean works,
+            @Nullable Endpoint outside,
+            boolean awaited,
+            boolean cutOff,
+            int mtu,
+            @Nullable IpAddress vxlan,
+            boolean vxlanBlocked) {
+        boolean isDirect() {
+            return works && relay == null && at != null;
+        }
+    }
+
+    private final PeerPath path;
+    private final RelayEndpoints relays;
+    private final long sinceNanos;
+
+    /// This node's source endpoint as the peer saw it, by the endpoint that was probed.
+    private final Map<Endpoint, Endpoint> seen = BoundedMap.byAge(8);
+
+    /// The endpoints that have answered since the path was last lost.
+    private final Set<Endpoint> answering = Collections.newSetFromMap(BoundedMap.byAge(8));
+
+    private Topology topology;
+    private PeerEndpoints endpoints;
+    private Summary summary =
+            new Summary(null, null, null, null, false, null, false, false, 0, null, false);
+    private @Nullable Endpoint seenByRelay;
+    private @Nullable ProbeSession session;
+    private @Nullable VxlanProbe vxlan;
+
+    Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, long nowNanos) {
+        this.topology = topology;
+        this.endpoints = endpoints;
+        this.relays = relays;
+        this.sinceNanos = nowNanos;
+        this.path =
+                new PeerPath(topology.self().compareTo(endpoints.id()) < 0, this::kind, nowNanos);
+    }
+
+    NodeId id() {
+        return endpoints.id();
+    }
+
+    PeerPath path() {
+        return path;
+    }
+
+    PeerEndpoints endpoints() {
+        return endpoints;
+    }
+
+    Summary summary() {
+        return summary;
+    }
+
+    /// Null while the tunnel does not have the peer.
+    @Nullable ProbeSession session() {
+        return session;
+    }
+
+    void setSession(@Nullable ProbeSession next) {
+        session = next;
+    }
+
+    /// Null unless the peer may use VXLAN.
+    @Nullable VxlanProbe vxlan() {
+        return vxlan;
+    }
+
+    /// @param vxlanNanos when VXLAN probes may start
+    void update(Topology next, PeerEndpoints nextEndpoints, long vxlanNanos, long nowNanos) {
+        if (!nextEndpoints.trusted().equals(endpoints.trusted())) {
+            path.moved(nowNanos);
+        }
+        topology = next;
+        endpoints = nextEndpoints;
+        IpAddress address = endpoints.vxlan();
+        if (vxlan == null || !vxlan.address().equals(address)) {
+            vxlan = address == null ? null : new VxlanProbe(address, vxlanNanos);
+        }
+    }
+
+    /// @param state null if the tunnel does not have the peer
+    void observe(@Nullable PeerState state, Instant now, long nowNanos) {
+        Endpoint at = state == null ? null : state.endpoint();
+        if (state == null) {
+            path.activity().absent(now);
+        } else {
+            boolean usable = at != null && !topology.isInTunnel(at.address());
+            path.observe(state, at != null && usable ? at.withoutSource() : null, now, nowNanos);
+        }
+        if (session != null && state != null && at != null) {
+            session.observe(at, state.txBytes(), vxlan != null, topology.underlay(), nowNanos);
+        }
+        path.tryCandidates(isAwaited(nowNanos) ? List.of() : endpoints.direct(), now, nowNanos);
+    }
+
+    private boolean isAwaited(long nowNanos) {
+        return path.current() == null
+                && !endpoints.relays().isEmpty()
+                && nowNanos - sinceNanos < AWAITED_NANOS;
+    }
+
+    /// Records where the peer's relay sees this node, and returns whether that has changed.
+    boolean registered(Endpoint from) {
+        boolean moved = !from.equals(seenByRelay);
+        seenByRelay = from;
+        return moved;
+    }
+
+    private @Nullable NodeId relayAt(@Nullable Endpoint at) {
+        return at == null || endpoints.direct().contains(at) ? null : relays.memberAt(at);
+    }
+
+    PeerPath.Kind kind(Endpoint at) {
+        if (relayAt(at) != null) {
+            return PeerPath.Kind.RELAY;
+        }
+        if (endpoints.trusted().contains(at.address())) {
+            return PeerPath.Kind.TRUSTED;
+        }
+        return topology.underlay().isNear(at.address()) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
+    }
+
+    /// Records a reply, and returns whether the endpoint is new among those that answer.
+    boolean reached(Endpoint at, Endpoint from, long nowNanos) {
+        seen.put(at, from);
+        path.answered(at, nowNanos);
+        return answering.add(at);
+    }
+
+    /// Whether the peer sees an address of this host although there are routers between them.
+    boolean seesNoNat() {
+        Endpoint at = summary.at();
+        return at != null
+                && summary.isDirect()
+                && summary.outside() == null
+                && seen.containsKey(at)
+                && kind(at) == PeerPath.Kind.FAR;
+    }
+
+    /// Updates the summary, and returns whether it has changed.
+    boolean renew(long nowNanos) {
+        Endpoint at = path.current();
+        boolean far = at != null && kind(at) == PeerPath.Kind.FAR; // on a link there is no NAT
+        Endpoint outside = far ? seen.get(at) : null;
+        if (!path.works() && summary.works()) {
+            answering.clear();
+        }
+        Summary before = summary;
+        summary =
+                new Summary(
+                        at,
+                        relayAt(at),
+                        path.pending(),
+                        path.activity().sessionEndpoint(),
+                        path.works(),
+                        outside == null || topology.underlay().has(outside.address())
+                                ? null
+                                : outside,
+                        isAwaited(nowNanos),
+                        endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS),
+                        session == null ? 0 : session.mtu(),
+                        vxlan != null && vxlan.isOpen(nowNanos) ? vxlan.address() : null,
+                        vxlan != null && vxlan.isBlocked(nowNanos));
+        return !summary.equals(before);
+    }
+
+    /// The path as of the last [#renew].
+    PathSnapshot.Path describe() {
+        IpAddress verified = summary.verified == null ? null : summary.verified.address();
+        return new PathSnapshot.Path(
+                selected(),
+                summary.pending,
+                verified,
+                summary.outside != null,
+                summary.vxlanBlocked,
+                answering);
+    }
+
+    private SelectedPath selected() {
+        if (summary.at != null && summary.relay != null) {
+            return new SelectedPath.Relayed(summary.at, summary.relay, HostNetwork.MIN_MTU);
+        }
+        List<Endpoint> candidates = summary.awaited ? List.of() : endpoints.direct();
+        IpAddress remote = summary.vxlan;
+        IpAddress target =
+                remote != null || candidates.isEmpty() ? remote : candidates.getFirst().address();
+        HostNetwork underlay = topology.underlay();
+        int route = target == null ? underlay.mtuOfLinks() : underlay.mtuTo(target);
+        // The host's own links may have changed since the measurement.
+        int mtu = HostNetwork.tunnelMtu(summary.mtu == 0 ? route : Math.min(summary.mtu, route));
+        return remote == null
+                ? new SelectedPath.Direct(candidates, mtu)
+                : new SelectedPath.Vxlan(candidates, mtu, remote);
+    }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.net.Endpoint;
+import warren.net.PeerState;
+import warren.net.PublicKey;
+
+/// Detects that a peer has stopped answering, from the tunnel's counters. A short silence starts
+/// probing ([#isUnanswered]); one that outlasts WireGuard's own timers is reported ([Contact]).
+/// Pure: time is a parameter.
+final class PeerActivity {
+    /// How long, and after how many bytes, an unanswered peer is probed. That is more than a few
+    /// keepalives, which get no answer.
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long UNANSWERED_BYTES = 200;
+
+    /// How long a peer counts as busy after it was sent something.
+    private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /// One keepalive follows received data. Through a NAT, another is sent every 25 s.
+    private static final int KEEPALIVE_BYTES = 32;
+
+    private static final long KEEPALIVE_SECONDS = 25;
+
+    /// The smallest message that is answered: a handshake initiation.
+    private static final int INITIATION_BYTES = 148;
+
+    /// @param endpoint follows roaming while the handshake is fresh
+    private record Session(Instant handshake, Endpoint endpoint) {}
+
+    private Contact contact = Contact.NONE;
+    private @Nullable Session session;
+    private @Nullable PublicKey handshakeKey;
+    private long received;
+    private long sent;
+    private long sentWhenReceived;
+    private long busyUntilNanos;
+
+    // A probe reply counts for these, as tunnel traffic does.
+    private long sentWhenHeard;
+    private long heardNanos;
+
+    PeerActivity(long nowNanos) {
+        this.heardNanos = nowNanos;
+        this.busyUntilNanos = nowNanos;
+    }
+
+    /// Takes the device's counters. If they have fallen, the peer or the device is a new one.
+    ///
+    /// @param at the peer's endpoint, if it has a usable one
+    /// @return whether something was received since the last call
+    boolean observe(PeerState state, @Nullable Endpoint at, Instant now, long nowNanos) {
+        Instant handshake = state.lastHandshake();
+        if (at != null && handshake != null && PeerState.isFresh(handshake, now)) {
+            session = new Session(handshake, at);
+        }
+        contact = next(state, at, now);
+        boolean increased = state.rxBytes() > received;
+        busyUntilNanos = state.txBytes() == sent ? busyUntilNanos : nowNanos + BUSY_NANOS;
+        if (state.rxBytes() < received || state.txBytes() < sentWhenHeard) {
+            sentWhenHeard = state.txBytes();
+        }
+        received = state.rxBytes();
+        sent = state.txBytes();
+        if (increased) {
+            heard(nowNanos);
+        }
+        return increased;
+    }
+
+    /// Notes that the device does not have the peer.
+    void absent(Instant now) {
+        contact = new Contact(null, now, null, null, null, null, hasFreshSession(now));
+    }
+
+    private Contact next(PeerState state, @Nullable Endpoint at, Instant now) {
+        boolean known = contact.state() != null;
+        boolean unchanged =
+                known && state.rxBytes() == received && state.txBytes() >= sentWhenReceived;
+        if (!unchanged) {
+            sentWhenReceived = state.rxBytes() > 0 ? state.txBytes() : 0;
+        }
+        Instant lastReceived = unchanged ? contact.lastReceived() : now;
+        Instant unanswered = unchanged ? contact.unansweredSince() : null;
+        long keepalives =
+                state.rxBytes() == 0
+                        ? 0
+                        : 1 + Duration.between(lastReceived, now).toSeconds() / KEEPALIVE_SECONDS;
+        if (unanswered == null
+                && state.txBytes() - sentWhenReceived
+                        >= keepalives * KEEPALIVE_BYTES + INITIATION_BYTES) {
+            unanswered = now;
+        }
+        Instant handshake = state.lastHandshake();
+        if (handshake != null) {
+            handshakeKey = state.publicKey();
+        } else if (!state.publicKey().equals(handshakeKey)) {
+            handshake = contact.lastHandshake(); // the device forgets it when the key changes
+        }
+        Instant initiating = contact.initiatingSince();
+        if (PeerState.isFresh(handshake, now)) {
+            initiating = null;
+        } else if (initiating == null && known && state.rxBytes() > received) {
+            initiating = now;
+        }
+        Endpoint began =
+                Objects.equals(handshake, contact.lastHandshake())
+                        ? contact.handshakeEndpoint()
+                        : at;
+        return new Contact(
+                state,
+                lastReceived,
+                unanswered,
+                initiating,
+                handshake,
+                began,
+                hasFreshSession(now));
+    }
+
+    private boolean hasFreshSession(Instant now) {
+        return session != null && PeerState.isFresh(session.handshake, now);
+    }
+
+    Contact contact() {
+        return contact;
+    }
+
+    /// Where the peer was during its last session; null if it has had none.
+    @Nullable Endpoint sessionEndpoint() {
+        return session == null ? null : session.endpoint;
+    }
+
+    void heard(long nowNanos) {
+        heardNanos = nowNanos;
+        sentWhenHeard = sent;
+    }
+
+    /// Restarts the silence timer, for another endpoint.
+    void restart(long nowNanos) {
+        heardNanos = nowNanos;
+    }
+
+    boolean isUnanswered(long nowNanos) {
+        return sent - sentWhenHeard >= UNANSWERED_BYTES && silentNanos(nowNanos) >= SILENCE_NANOS;
+    }
+
+    long silentNanos(long nowNanos) {
+        return nowNanos - heardNanos;
+    }
+
+    boolean isBusy(long nowNanos) {
+        return busyUntilNanos - nowNanos > 0;
+    }
+
+    long sentBytes() {
+        return sent;
+    }
+}

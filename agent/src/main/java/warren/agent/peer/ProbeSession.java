@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.HostNetwork;
+import warren.cluster.probe.MtuSearch;
+import warren.cluster.probe.Probe;
+import warren.cluster.probe.ProbeKey;
+import warren.net.Endpoint;
+import warren.net.PublicKey;
+import warren.wireguard.ReplayWindow;
+
+/// The probe key shared with one peer, and the search for the path MTU, which runs while the tunnel
+/// sends to it. Confined to the `paths` loop.
+final class ProbeSession {
+    /// A peer is busy if the tunnel sends it more than this within a window. Gossip needs less; a
+    /// large packet that TCP repeats in vain needs more.
+    private static final long IDLE_BYTES = 5000;
+
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long BUSY_NANOS = 3 * WINDOW_NANOS;
+
+    /// Lengths of the IP and UDP headers.
+    private static final int V4_HEADERS = 28;
+    private static final int V6_HEADERS = 48;
+
+    private PublicKey publicKey;
+    private ProbeKey key;
+    private ReplayWindow seen = new ReplayWindow();
+    private @Nullable Endpoint endpoint;
+    private MtuSearch search = new MtuSearch();
+
+    /// The sizes of the unanswered questions, by counter.
+    private final Map<Long, Integer> asked = new HashMap<>();
+
+    /// The last diagnostic probe's counter, and whether it was answered.
+    private long testCounter;
+
+    private AtomicBoolean testReply = new AtomicBoolean();
+
+    private long windowNanos;
+    private long windowBytes;
+    private long busyUntilNanos;
+
+    ProbeSession(PublicKey publicKey, ProbeKey key, long nowNanos) {
+
+        this.publicKey = publicKey;
+        this.key = key;
+        this.windowNanos = nowNanos;
+        this.busyUntilNanos = nowNanos;
+    }
+
+    /// Updates where the peer is and how much the tunnel has sent to it so far.
+    ///
+    /// @param uncounted whether packets go there past the tunnel; then it counts as busy
+    /// @param underlay the links by which paths begin
+    void observe(
+            Endpoint now, long sentBytes, boolean uncounted, HostNetwork underlay, long nowNanos) {
+        if (endpoint == null || !now.address().equals(endpoint.address())) {
+            search = new MtuSearch();
+        }
+        endpoint = now;
+        boolean busy = uncounted || sentBytes - windowBytes > IDLE_BYTES;
+        if (busy) {
+            busyUntilNanos = nowNanos + BUSY_NANOS;
+        }
+        if (busy || nowNanos - windowNanos >= WINDOW_NANOS) {
+            windowNanos = nowNanos;
+            windowBytes = sentBytes;
+        }
+        if (isBusy(nowNanos)) {
+            search.ceiling(underlay.mtuTo(now.address()), nowNanos);
+        }
+    }
+
+    boolean isBusy(long nowNanos) {
+        return busyUntilNanos - nowNanos > 0;
+    }
+
+    /// The peer's WireGuard key, from which [#key] is derived.
+    PublicKey publicKey() {
+        return publicKey;
+    }
+
+    /// Replaces the keys after either node's WireGuard key has changed. The replay window starts
+    /// empty: a peer whose clock was set back has a lower counter.
+    void rekey(PublicKey newPublicKey, ProbeKey newKey) {
+        key.destroy();
+        publicKey = newPublicKey;
+        key = newKey;
+        seen = new ReplayWindow();
+    }
+
+    ProbeKey key() {
+        return key;
+    }
+
+    boolean hasEndpoint() {
+        return endpoint != null;
+    }
+
+    /// Where it is. A busy peer always has an endpoint.
+    Endpoint endpoint() {
+        return Objects.requireNonNull(endpoint);
+    }
+
+    /// Returns the MTU of the path, or 0 if it is not known yet.
+    int mtu() {
+        return search.mtu();
+    }
+
+    long dueNanos() {
+        return search.dueNanos();
+    }
+
+    /// Returns the questions to send now.
+    ///
+    /// @param counter the first question's; the others follow on
+    /// @param pauseNanos see [MtuSearch#next]
+    List<Probe> requests(long counter, long nowNanos, long pauseNanos) {
+        List<Integer> sizes = search.next(nowNanos, pauseNanos);
+        if (!sizes.isEmpty()) {
+            asked.clear();
+        }
+        int headers = endpoint().address().isV4() ? V4_HEADERS : V6_HEADERS;
+        List<Probe> requests = new ArrayList<>();
+        for (int size : sizes) {
+            long number = counter + requests.size();
+            asked.put(number, size);
+            requests.add(new Probe(Math.max(size - headers, Probe.LENGTH), number, null));
+        }
+        return requests;
+    }
+
+    /// Notes a question of the peer. Returns false if it was received before.
+    boolean isNew(Probe request) {
+        return seen.accept(request.counter());
+    }
+
+    /// Returns a flag that is set when the probe with this counter is answered. Concurrent tests
+    /// share it.
+    AtomicBoolean expectReply(long counter) {
+        testCounter = counter;
+        testReply = testReply.get() ? new AtomicBoolean() : testReply;
+        return testReply;
+    }
+
+    void answered(Probe answer, long nowNanos) {
+        if (answer.counter() == testCounter) {
+            testReply.set(true);
+        }
+        Integer size = asked.remove(answer.counter());
+        if (size != null) {
+            search.answered(size, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Deadlines;
+import warren.agent.host.ProbeSocket;
+import warren.agent.kernel.HostNetwork;
+import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
+import warren.cluster.probe.ProbeKey;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// Seals, sends and authenticates probes, and paces path MTU discovery. Confined to the `paths`
+/// loop.
+final class Prober implements PathFinder.Outbox {
+    /// How long a measured MTU is relied on before it is confirmed.
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// With many busy peers, each adds this much to the pause: at most 50 rounds start per second.
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// How many rounds start at once, and the gap before the next. The socket's buffer holds them.
+    private static final int BURST = 8;
+
+    private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /// Below this, the smallest MTU that IPv6 allows inside the tunnel does not fit the path.
+    private static final int WIDE_MTU = HostNetwork.MIN_MTU + HostNetwork.OVERHEAD;
+
+    /// An authenticated probe or reply.
+    record Received(Peer peer, ProbeSession session, Probe probe) {}
+
+    private final X25519 curve = new X25519();
+    private final Map<Long, Peer> byTag = new HashMap<>();
+    private volatile @Nullable ProbeSocket socket;
+    private volatile boolean busy;
+    private @Nullable PublicKey ownKey;
+
+    /// Starts with the current time, so that it does not repeat after a restart.
+    private long counter;
+
+    Prober(Instant now) {
+        this.counter = now.toEpochMilli();
+    }
+
+    void start(ProbeSocket open) {
+        socket = open;
+    }
+
+    /// May be called from any thread, after [#start].
+    ProbeSocket socket() {
+        return Objects.requireNonNull(socket);
+    }
+
+    /// Whether the tunnel sends much to some peer. May be called from any thread.
+    boolean isBusy() {
+        return busy;
+    }
+
+    long nextCounter() {
+        return counter++;
+    }
+
+    /// Derives the probe key of each new peer, and again when either WireGuard key has changed.
+    void updateKeys(
+            Collection<Peer> peers, Map<NodeId, PeerState> states, PrivateKey key, long nowNanos) {
+        PublicKey own = curve.publicKey(key);
+        Set<Peer> gone = new HashSet<>(byTag.values());
+        byTag.clear();
+        for (Peer peer : peers) {
+            PeerState state = states.get(peer.id());
+            ProbeSession session = peer.session();
+            if (state == null) {
+                continue;
+            }
+            if (session == null
+                    || !own.equals(ownKey)
+                    || !state.publicKey().equals(session.publicKey())) {
+                ProbeKey shared = ProbeKey.derive(key, own, state.publicKey());
+                if (shared == null) {
+                    continue;
+                } else if (session == null) {
+                    session = new ProbeSession(state.publicKey(), shared, nowNanos);
+                    peer.setSession(session);
+                } else {
+                    session.rekey(state.publicKey(), shared);
+                }
+            }
+            byTag.put(session.key().peerTag(), peer);
+            gone.remove(peer);
+        }
+        gone.forEach(Prober::endSession);
+        ownKey = own;
+    }
+
+    private static void endSession(Peer peer) {
+        Objects.requireNonNull(peer.session()).key().destroy();
+        peer.setSession(null);
+    }
+
+    /// Wipes the keys and closes the socket.
+    void close() {
+        byTag.values().forEach(Prober::endSession);
+        byTag.clear();
+        if (socket != null) {
+            socket().close();
+        }
+    }
+
+    /// Null unless a peer has sealed it.
+    @Nullable Received read(byte[] head) {
+        Peer peer = byTag.get(Probe.tag(head));
+        ProbeSession session = peer == null ? null : peer.session();
+        Probe probe = session == null ? null : Probe.read(head, session.key());
+        return peer == null || session == null || probe == null
+                ? null
+                : new Received(peer, session, probe);
+    }
+
+    @Override
+    public long send(Peer peer, Endpoint to, int hops) {
+        ProbeSession session = peer.session();
+        if (session == null) {
+            return -1;
+        }
+        socket().send(to, new Probe(Probe.LENGTH, counter, null).seal(session.key()), hops);
+        return counter++;
+    }
+
+    /// Sends the MTU probes that are due, and returns when to call again.
+    ///
+    /// @param onChange called if a peer's MTU differs from its summary
+    long measure(Collection<Peer> peers, Runnable onChange, long nowNanos) {
+        long count =
+                peers.stream()
+                        .map(Peer::session)
+                        .filter(it -> it != null && it.isBusy(nowNanos))
+                        .count();
+        busy = count > 0;
+        long pauseNanos = Math.max(PAUSE_NANOS, count * SHARE_NANOS);
+        long dueNanos = nowNanos + IDLE_NANOS;
+        int rounds = 0;
+        for (Peer peer : peers) {
+            ProbeSession session = peer.session();
+            if (session == null || !session.isBusy(nowNanos) || peer.path().isRelayed()) {
+                continue;
+            }
+            if (rounds == BURST) {
+                return nowNanos + GAP_NANOS;
+            }
+            List<Probe> requests = session.requests(counter, nowNanos, pauseNanos);
+            counter += requests.size();
+            rounds += requests.isEmpty() ? 0 : 1;
+            requests.forEach(it -> socket().send(session.endpoint(), it.seal(session.key())));
+            int mtu = session.mtu();
+            boolean changed = mtu != peer.summary().mtu();
+            IpAddress to = session.endpoint().address();
+            if (!to.isV4() && mtu > 0 && mtu < WIDE_MTU && (changed || !requests.isEmpty())) {
+                socket().fragment(to, mtu);
+            }
+            if (changed) {
+                onChange.run();
+            }
+            dueNanos = Deadlines.earlier(dueNanos, session.dueNanos());
+        }
+        return dueNanos;
+    }
+}

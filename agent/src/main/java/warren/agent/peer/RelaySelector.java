@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import warren.agent.peer.Peer.Summary;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+
+/// Selects the relays that this node registers with, announces and uses for each peer. Confined to
+/// the `paths` loop.
+final class RelaySelector {
+
+    /// How many members are tried as relays at once.
+    private static final int SEARCHED = 4;
+
+    private final Relays relays;
+    private final RelayEndpoints endpoints;
+    private final NavigableMap<NodeId, Peer> peers;
+    private List<NodeId> named = List.of();
+    private Map<NodeId, Endpoint> usable = Map.of();
+
+    /// @param peers a live view, which this class only reads
+    RelaySelector(Relays relays, RelayEndpoints endpoints, NavigableMap<NodeId, Peer> peers) {
+        this.relays = relays;
+        this.endpoints = endpoints;
+        this.peers = peers;
+    }
+
+    /// The relays to announce in this node's record.
+    List<NodeId> named() {
+        return named;
+    }
+
+    /// Adopts the relays in this node's record while none are selected.
+    void adopt(List<NodeId> announced) {
+        named = named.isEmpty() ? announced : named;
+    }
+
+    /// Whether the usable relays have changed since the last [#select].
+    boolean isStale() {
+        return !relays.usable().equals(usable);
+    }
+
+    /// Has relays forward to this node. A node behind a NAT registers at all that others name, so
+    /// that they reach it there. Any other does when it needs a relay itself.
+    void select(NodeId self, long nowNanos) {
+        List<NodeId> others = new ArrayList<>();
+        boolean needed = !named.isEmpty();
+        for (Peer peer : peers.values()) {
+            others.addAll(peer.endpoints().relays());
+            needed |= !peer.summary().isDirect() && !peer.endpoints().relays().isEmpty();
+        }
+        Set<NodeId> wanted = new HashSet<>(named);
+        if (needed) {
+            wanted.addAll(others);
+        }
+        List<NodeId> candidates = Relays.ranked(self, able(), others, peers.size());
+        if (named.size() < NodeContent.MAX_RELAYS) {
+            candidates.stream().limit(SEARCHED).forEach(wanted::add);
+        }
+        wanted.retainAll(peers.keySet());
+        Map<NodeId, Endpoint> at = new HashMap<>();
+        for (NodeId each : wanted) {
+            Summary relay = Objects.requireNonNull(peers.get(each)).summary();
+            if (relay.isDirect()) {
+                at.put(each, endpoints.add(each, Objects.requireNonNull(relay.at())));
+            }
+        }
+        relays.want(wanted, at, nowNanos);
+        named = relays.choose(named.stream().filter(peers::containsKey).toList(), candidates);
+        usable = relays.usable();
+    }
+
+    List<Endpoint> relaysTo(NodeId self, Peer peer) {
+        if (peer.summary().isDirect() || usable.isEmpty()) {
+            return List.of();
+        }
+        Set<NodeId> both = new HashSet<>(peer.endpoints().relays());
+        both.addAll(named);
+        return relays.of(self, peer.id(), both);
+    }
+
+    /// The members that may forward for this node: those beyond its NAT, which others there reach
+    /// too, unless they need relays themselves. Without a NAT, a node needs relays only if it does
+    /// not reach a member that others do. Then any may do.
+    private Set<NodeId> able() {
+        Set<NodeId> beyond = new HashSet<>();
+        Set<NodeId> direct = new HashSet<>();
+        boolean cutOff = false;
+        for (Peer peer : peers.values()) {
+            cutOff |= peer.summary().cutOff();
+            if (peer.summary().isDirect() && peer.endpoints().alive()) {
+                direct.add(peer.id());
+                if (peer.summary().outside() != null && peer.endpoints().relays().isEmpty()) {
+                    beyond.add(peer.id());
+                }
+            }
+        }
+        return beyond.isEmpty() && cutOff ? direct : beyond;
+    }
+}

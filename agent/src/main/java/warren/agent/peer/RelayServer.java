@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import warren.agent.host.ProbeSocket;
+import warren.cluster.node.NodeId;
+import warren.cluster.probe.KeyNotice;
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+
+/// Answers at the relay's port: registers members that want traffic forwarded, and forwards their
+/// key notices. Confined to the `paths` loop.
+record RelayServer(
+        RelayRegistrar registrar, Prober prober, KeyNotices notices, ProbeSocket socket) {
+    /// A member that is not listed at its source endpoint must first answer a probe there.
+    void receive(Endpoint from, Prober.Received received) {
+        NodeId id = received.peer().id();
+        Probe probe = received.probe();
+        Probe request = null;
+        if (probe.seen() != null) {
+            request = registrar.proven(id, from, probe.counter());
+        } else if (!received.session().isNew(probe)) {
+            return;
+        } else if (registrar.isListed(id, from)) {
+            request = probe;
+        } else {
+            long counter = prober.nextCounter();
+            if (registrar.challenge(id, from, probe, counter)) {
+                socket.send(
+                        from,
+                        new Probe(Probe.LENGTH, counter, null).seal(received.session().key()));
+            }
+        }
+        if (request != null && registrar.admit(id, from)) {
+            socket.send(
+                    from,
+                    new Probe(request.size(), request.counter(), from)
+                            .seal(received.session().key()));
+        }
+    }
+
+    void forward(Endpoint from, KeyNotice.Header header, byte[] datagram) {
+        NodeId sender = notices.withAlias(header.sender());
+        NodeId recipient = notices.withAlias(header.recipient());
+        Endpoint to = recipient == null ? null : registrar.endpoint(recipient);
+        if (to != null && sender != null && registrar.isListed(sender, from)) {
+            socket.send(to, datagram);
+        }
+    }
+}

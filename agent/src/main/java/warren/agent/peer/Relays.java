@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+
+/// Keeps this node known at relays, and notices which of them answer. Pure: time is a parameter.
+public final class Relays {
+    /// Shorter than the 30 s after which common NATs forget a UDP mapping.
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+    /// While packets go through a relay, its death is to be noticed within seconds.
+    private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// The pause after the first unanswered question. Each further one adds as much.
+    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    /// A relay that leaves three questions in a row unanswered is taken for dead.
+    private static final int TRIES = 3;
+
+    /// How many nodes share a relay before another one is taken.
+    private static final int MAX_USERS = 50;
+
+    private static final class Entry {
+        private Endpoint at;
+        private long dueNanos;
+        private int unanswered;
+        private boolean known;
+        private boolean busy;
+
+        Entry(Endpoint at, long dueNanos) {
+            this.at = at;
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    private final Map<NodeId, Entry> entries = new HashMap<>();
+
+    /// Sets at which relays this node is to be known.
+    ///
+    /// @param reached where those are that this node reaches now
+    public void want(Set<NodeId> wanted, Map<NodeId, Endpoint> reached, long nowNanos) {
+        entries.keySet().retainAll(wanted);
+        reached.forEach(
+                (id, at) -> {
+                    Entry entry = entries.computeIfAbsent(id, _ -> new Entry(at, nowNanos));
+                    if (!entry.at.equals(at)) {
+                        entries.put(id, new Entry(at, nowNanos));
+                    }
+                });
+    }
+
+    /// Sets through which relays packets go now. They are asked more often.
+    public void use(Set<Endpoint> inUse, long nowNanos) {
+        for (Entry entry : entries.values()) {
+            boolean before = entry.busy;
+            entry.busy = inUse.contains(entry.at);
+            if (entry.busy && !before && entry.unanswered == 0) {
+                entry.dueNanos = nowNanos;
+            }
+        }
+    }
+
+    /// Asks all relays at once: this node has moved, and they do not know where to.
+    public void remind(long nowNanos) {
+        entries.values().forEach(entry -> entry.dueNanos = nowNanos);
+    }
+
+    /// Returns the relays to ask now.
+    public Map<NodeId, Endpoint> dueProbes(long nowNanos) {
+        Map<NodeId, Endpoint> due = new HashMap<>();
+        entries.forEach(
+                (id, entry) -> {
+                    if (entry.dueNanos - nowNanos <= 0) {
+                        due.put(id, entry.at);
+                        entry.unanswered++;
+                        entry.dueNanos =
+                                nowNanos + Math.min(REFRESH_NANOS, entry.unanswered * REPEAT_NANOS);
+                    }
+                });
+        return due;
+    }
+
+    public void answered(NodeId relay, long nowNanos) {
+        Entry entry = entries.get(relay);
+        if (entry != null) {
+            entry.known = true;
+            entry.unanswered = 0;
+            entry.dueNanos = nowNanos + (entry.busy ? BUSY_NANOS : REFRESH_NANOS);
+        }
+    }
+
+    public long dueNanos(long nowNanos) {
+        return entries.values().stream()
+                .map(entry -> entry.dueNanos - nowNanos)
+                .min(Comparator.naturalOrder())
+                .map(wait -> nowNanos + wait)
+                .orElse(nowNanos + REFRESH_NANOS);
+    }
+
+    /// Whether the relay knows this node and answers.
+    public boolean isUsable(NodeId relay) {
+        Entry entry = entries.get(relay);
+        return entry != null && entry.known && entry.unanswered <= TRIES;
+    }
+
+    /// The relays that know this node and answer.
+    public Map<NodeId, Endpoint> usable() {
+        Map<NodeId, Endpoint> usable = new HashMap<>();
+        entries.forEach(
+                (id, entry) -> {
+                    if (isUsable(id)) {
+                        usable.put(id, entry.at);
+                    }
+                });
+        return usable;
+    }
+
+    /// The usable relays for a pair of nodes. Both come to the same order: only a relay that saw a
+    /// session begin can forward it.
+    ///
+    /// @param named by either
+    public List<Endpoint> of(NodeId one, NodeId other, Collection<NodeId> named) {
+        long pair = one.low() ^ other.low();
+        return named.stream()
+                .distinct()
+                .filter(relay -> !relay.equals(one) && !relay.equals(other) && isUsable(relay))
+                .sorted(Comparator.comparingLong(relay -> mix(pair ^ relay.low())))
+                .map(relay -> Objects.requireNonNull(entries.get(relay)).at)
+                .toList();
+    }
+
+    /// Chooses the relays that this node names: those it names already, while they answer.
+    ///
+    /// @param candidates best first
+    public List<NodeId> choose(List<NodeId> now, List<NodeId> candidates) {
+        List<NodeId> chosen = new ArrayList<>(now.stream().filter(this::isUsable).toList());
+        Stream<NodeId> more = candidates.stream().filter(this::isUsable);
+        more.filter(each -> !chosen.contains(each))
+                .limit(NodeContent.MAX_RELAYS - chosen.size())
+                .toList()
+                .forEach(chosen::add);
+        // With nobody to take its place, a relay that is silent for a moment stays.
+        return chosen.isEmpty() ? now : List.copyOf(chosen);
+    }
+
+    /// Orders the members that may forward for this node: first those that others name already, so
+    /// that a cluster has few relays, since each node is known at all of them. Up to [#MAX_USERS]
+    /// nodes
+    /// share one. Where many nodes start at once, groups of them come to the same order.
+    ///
+    /// @param members how many there are
+    public static List<NodeId> ranked(
+            NodeId own, Set<NodeId> able, Collection<NodeId> named, int members) {
+        long group = Math.floorMod(mix(own.low()), 1 + members / (2 * MAX_USERS));
+        Map<NodeId, Integer> users = new HashMap<>();
+        named.forEach(each -> users.merge(each, 1, Integer::sum));
+        return able.stream()
+                .sorted(
+                        Comparator.comparing(
+                                        (NodeId each) -> {
+                                            int count = users.getOrDefault(each, 0);
+                                            return count == 0 || count >= MAX_USERS;
+                                        })
+                                .thenComparingLong(each -> mix(group ^ each.low())))
+                .toList();
+    }
+
+    /// Scatters the bits: the finalizer of MurmurHash3.
+    private static long mix(long value) {
+        long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
+        return mixed ^ (mixed >>> 33);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SharedSubnets;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// What path discovery knows of this node and the others. Immutable.
+///
+/// @param relays those in this node's record
+/// @param trusted the trusted subnets that this node is on
+record Topology(
+        ClusterDescriptor cluster,
+        NodeId self,
+        List<NodeId> relays,
+        List<IpPrefix> trusted,
+        HostNetwork underlay,
+        List<PeerEndpoints> members) {
+    /// @param observed where members were seen in a join exchange
+    static Topology of(
+            NetworkMap map,
+            HostNetwork underlay,
+            EndpointNames names,
+            Map<NodeId, IpAddress> observed,
+            long nowNanos) {
+        Candidates candidates = new Candidates(names, underlay, NodeAddress.inside(map.cluster()));
+        List<IpPrefix> trusted = map.local().trusted();
+        List<PeerEndpoints> members = new ArrayList<>();
+        for (Member member : map.tunnelPeers()) {
+            NodeContent content = member.record().content();
+            members.add(
+                    new PeerEndpoints(
+                            member.id(),
+                            member.state() == MemberState.ALIVE,
+                            candidates.of(content.endpoints(), observed.get(member.id()), nowNanos),
+                            SharedSubnets.addresses(trusted, content),
+                            map.vxlanSender(member.record()),
+                            content.relays()));
+        }
+        NodeRecord own = map.own();
+        return new Topology(
+                map.cluster(), own.id(), own.content().relays(), trusted, underlay, members);
+    }
+
+    boolean isInTunnel(IpAddress address) {
+        return NodeAddress.inside(cluster).stream().anyMatch(it -> it.contains(address));
+    }
+}

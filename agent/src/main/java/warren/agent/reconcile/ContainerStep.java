@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import warren.agent.container.AddressUse;
+import warren.agent.container.ContainerNames;
+import warren.agent.container.Containers;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.names.Names;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.address.AddressPlan;
+import warren.cluster.node.Member;
+import warren.control.Finding;
+import warren.linux.route.Link;
+import warren.net.IpAddress;
+
+/// Keeps the map's containers and addresses current, and applies the map's MTU to the containers.
+/// Confined to the reconcile loop, except for [#setNames].
+public final class ContainerStep {
+    private static final Logger LOG = System.getLogger(ContainerStep.class.getName());
+
+    private final Containers containers;
+    private final LiveMap map;
+    private final Names names;
+    private List<AddressPlan.Conflict> conflicts = List.of();
+    private int mtu;
+
+    public ContainerStep(Containers containers, LiveMap map, Names names) {
+        this.containers = containers;
+        this.map = map;
+        this.names = names;
+        publish();
+    }
+
+    Containers containers() {
+        return containers;
+    }
+
+    void publish() {
+        AddressUse use =
+                new AddressUse(containers.allocations(), containers.hostAddress(), conflicts);
+        map.update(local -> local.withContainers(containers.all()).withAddresses(use));
+    }
+
+    /// Publishes new DNS names at once, even during a pass, and returns whether any has changed.
+    boolean setNames(Map<String, ContainerNames> next) {
+        boolean changed = containers.setNames(next);
+        if (changed) {
+            map.update(local -> local.withContainers(containers.all()));
+            names.publish();
+        }
+        return changed;
+    }
+
+    void serveDns() {
+        publish();
+        names.serve();
+    }
+
+    /// See [Containers#settle].
+    void settle(long nowNanos, List<Finding> found) throws IOException {
+        List<Member> members = map.get().view().members();
+        conflicts = containers.settle(members, nowNanos);
+        conflicts.forEach(it -> found.add(AddressUse.describe(it, members, containers::titled)));
+        for (IpAddress address : containers.unpublished()) {
+            found.add(
+                    ProblemCode.RECORD_FULL.of(
+                            "address "
+                                    + address
+                                    + " does not fit this node's record, so no other node reaches it",
+                            "detach some containers"));
+        }
+        publish();
+    }
+
+    /// Containers may send what the widest path takes; routes limit the others.
+    void resize(int next) {
+        if (next != mtu) {
+            LOG.log(Level.INFO, "mtu chosen mtu={0}", next);
+            containers.resize(next);
+            mtu = next;
+        }
+    }
+
+    /// See [Containers#sweep].
+    void sweep(Snapshot snapshot, List<Finding> found) {
+        try {
+            containers.sweep(snapshot.links().stream().map(Link::name).toList(), mtu);
+        } catch (IOException e) { // a full disk must not keep the routes from being set
+            found.add(ReconcileStatus.failure(e));
+        }
+        publish();
+    }
+}

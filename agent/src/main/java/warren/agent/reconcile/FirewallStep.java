@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import warren.agent.container.Container;
+import warren.agent.firewall.HostFirewall;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Forwarding;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.KernelPlan;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.agent.tunnel.Tunnel;
+import warren.cluster.address.AddressPlan;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
+import warren.control.Finding;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Derives the nftables ruleset from the map, and opens the host's firewall. It runs first in a
+/// pass, because all later steps let packets in. Confined to the reconcile loop.
+public final class FirewallStep {
+    private final Kernel kernel;
+    private final PacketFilter filter;
+    private final VxlanStep vxlan;
+    private final Tunnel tunnel;
+    private final Supplier<NftRuleset.Ports> ports;
+    private final List<Integer> served;
+
+    // As of the last [#secure].
+    private List<String> forwarding = List.of();
+    private List<AddressPlan.Conflict> conflicts = List.of();
+
+    /// @param served the ports of this node that containers may reach
+    public FirewallStep(
+            Kernel kernel,
+            PacketFilter filter,
+            VxlanStep vxlan,
+            Tunnel tunnel,
+            Supplier<NftRuleset.Ports> ports,
+            List<Integer> served) {
+        this.kernel = kernel;
+        this.filter = filter;
+        this.vxlan = vxlan;
+        this.tunnel = tunnel;
+        this.ports = ports;
+        this.served = served;
+    }
+
+    PacketFilter filter() {
+        return filter;
+    }
+
+    /// Stops all unencrypted traffic that is not allowed. Without a ruleset, stops all traffic.
+    ///
+    /// @param trusted the trusted subnets that this node is on
+    void secure(LiveMap map, Snapshot snapshot, List<IpPrefix> trusted) throws IOException {
+        vxlan.update(snapshot, trusted);
+        try {
+            forwarding = Forwarding.enabledByWarren(snapshot, kernel);
+            conflicts = map.get().local().addresses().conflicts();
+            load(map.get());
+        } catch (IOException e) {
+            Finding failure =
+                    ProblemException.finding(
+                            e, ProblemCode.RULESET_FAILED, "check that `nft` works");
+            if (!filter.isRulesetLoaded()) {
+                for (Change change : KernelPlan.closed(snapshot)) {
+                    kernel.apply(change);
+                }
+                String cause = "all overlay traffic is stopped: " + failure.cause();
+                failure =
+                        new Finding(
+                                failure.code(), cause, failure.remedy(), failure.command(), null);
+            }
+            throw new ProblemException(failure, e);
+        }
+    }
+
+    /// Lets through the traffic that [#secure] allows.
+    void open(NetworkMap map, Snapshot snapshot, long nowNanos, List<Finding> found)
+            throws IOException {
+        String rejection = filter.rejection();
+        if (rejection != null) {
+            found.add(ProblemCode.RULESET_OUTDATED.of(rejection, "check that `nft` works"));
+        }
+        List<String> bridges = new HostNetwork(snapshot).otherBridges();
+        try {
+            filter.open(
+                    HostFirewall.rules(
+                            tunnel.interfaceName(), NodeNetwork.CONTAINER_LINKS, bridges));
+        } catch (IOException e) {
+            found.add(
+                    ProblemCode.IPTABLES_FAILED.of(
+                            "this host's firewall may drop container traffic, and Warren cannot add its rules: "
+                                    + e.getMessage(),
+                            "install iptables"));
+        }
+        if (!map.local().containers().isEmpty()) { // only on links that the ruleset knows
+            KernelStep.apply(kernel, Forwarding.on(snapshot, kernel), found);
+        }
+        if (vxlan.prepare(snapshot, nowNanos, found)) {
+            load(map);
+        }
+    }
+
+    /// Whether the map differs from the loaded ruleset in more than its containers.
+    boolean isOutdated(NetworkMap map) {
+        return vxlan.isOutdated(map) || !conflicts.equals(map.local().addresses().conflicts());
+    }
+
+    /// Loads the ruleset for the map's containers, without reading the kernel's links.
+    void load(NetworkMap map) throws IOException {
+        ClusterDescriptor cluster = map.cluster();
+        filter.applyRuleset(
+                new NftRuleset(
+                        tunnel.interfaceName(),
+                        List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),
+                        NodeAddress.nodes(cluster.id()),
+                        map.local().containers().stream().map(it -> sourceFilter(map, it)).toList(),
+                        forwarding,
+                        ports.get(),
+                        vxlan.near(),
+                        isolation(map),
+                        served));
+    }
+
+    static NftRuleset.Isolation isolation(NetworkMap map) {
+        ClusterDescriptor cluster = map.cluster();
+        IpPrefix all = cluster.network().separate();
+        List<IpPrefix> here =
+                map.local().containers().stream()
+                        .map(container -> cluster.network().around(container.address()))
+                        .filter(network -> !network.isCommon())
+                        .distinct()
+                        .sorted(Comparator.comparing(ContainerNetwork::number))
+                        .flatMap(network -> network.prefixes(cluster.id()).stream())
+                        .toList();
+        return all == null || here.isEmpty()
+                ? NftRuleset.Isolation.NONE
+                : new NftRuleset.Isolation(
+                        List.of(all, NodeAddress.container(cluster.id(), all)), here);
+    }
+
+    /// A container with an address conflict may send nothing.
+    private static NftRuleset.SourceFilter sourceFilter(NetworkMap map, Container container) {
+        IpAddress ipv6 = NodeAddress.container(map.cluster().id(), container.address());
+        return new NftRuleset.SourceFilter(
+                container.hostInterface(),
+                map.local().addresses().hasConflict(container)
+                        ? List.of()
+                        : List.of(container.address(), ipv6));
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.map;
+
+import java.util.List;
+import warren.agent.member.MembersView;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeRecord;
+
+/// Maps without discovered paths.
+public final class TestMaps {
+    private TestMaps() {}
+
+    public static NetworkMap of(NodeRecord own, Member... members) {
+        return NetworkMap.of(
+                TestNodes.DESCRIPTOR,
+                new MembersView(own, List.of(members)),
+                PathSnapshot.NONE,
+                LocalState.NONE);
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.TestMaps;
+import warren.agent.store.SavedNode;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.Claim;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+@ExtendWith(FastCurves.class)
+class NameTableTest {
+    private static final List<String> NAMES =
+            List.of("web", "db", "db.main", "n2", NameEncoding.STARTING, NameEncoding.UNHEALTHY);
+
+    private final long seed = Long.getLong("warren.seed", 1);
+    private final Random random = new Random(seed);
+
+    @Test
+    void anUpdatedTableAnswersLikeANewOne() {
+        List<NodeRecord> nodes = IntStream.range(1, 5).mapToObj(NameTableTest::node).toList();
+        NameTable updated = new NameTable(TestMaps.of(nodes.getFirst()));
+        Map<NodeId, List<NamedAddress>> published = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            int changed = random.nextInt(nodes.size());
+            published.put(nodes.get(changed).id(), names(changed + 1));
+            NetworkMap map =
+                    TestMaps.of(
+                            nodes.getFirst(),
+                            nodes.stream().skip(1).map(this::member).toArray(Member[]::new));
+            List<NamedAddress> own = published.getOrDefault(nodes.getFirst().id(), List.of());
+            NameTable fresh = new NameTable(map);
+            fresh.update(map, own, Map.copyOf(published));
+            updated.update(map, own, Map.copyOf(published));
+            assertEquals(answers(fresh), answers(updated), "seed " + seed + ", step " + step);
+        }
+    }
+
+    private static List<Object> answers(NameTable table) {
+        return List.of(
+                NAMES.stream().map(name -> table.find(name, _ -> true, true)).toList(),
+                table.hasNamesUnder("main", _ -> true),
+                table.starting(_ -> true),
+                String.valueOf(table.nameOf(IpAddress.parse("10.100.2.1"))));
+    }
+
+    private List<NamedAddress> names(int node) {
+        return NAMES.stream()
+                .filter(_ -> random.nextInt(3) == 0)
+                .map(
+                        name ->
+                                new NamedAddress(
+                                        name,
+                                        IpAddress.parse(
+                                                "10.100." + node + "." + random.nextInt(3))))
+                .toList();
+    }
+
+    private Member member(NodeRecord record) {
+        MemberState state = MemberState.values()[random.nextInt(MemberState.values().length)];
+        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+    }
+
+    private static NodeRecord node(int number) {
+        SavedNode node = TestNodes.node("n" + number, number);
+        List<Claim> claims = List.of(new Claim(IpPrefix.parse("10.100." + number + ".0/26"), 1));
+        return NodeRecord.sign(
+                node.own().content().withClaims(claims), node.identity(), TestNodes.CLUSTER);
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.cluster.node.FastCurves;
+
+/// How long two nodes that talk to each other are cut off when something on their way changes, on
+/// virtual time. Two others are in the open.
+@ExtendWith(FastCurves.class)
+class PathChangesTest {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final SimulatedInternet internet = new SimulatedInternet();
+    private SimulatedPaths a;
+    private SimulatedPaths b;
+
+    private void start(SimulatedNat nat) {
+        internet.add(SimulatedNat.NONE);
+        internet.add(SimulatedNat.NONE);
+        a = internet.add(nat);
+        internet.pass(TimeUnit.SECONDS.toNanos(20));
+        b = internet.add(nat);
+        a.talkTo(b);
+        b.talkTo(a);
+    }
+
+    private boolean isDirect() {
+        return !a.isRelayed(b) && !b.isRelayed(a) && a.hears(b) && b.hears(a);
+    }
+
+    private double secondsUntilDirect() {
+        for (int ticks = 0; ticks < 1200; ticks++) {
+            if (isDirect()) {
+                return ticks / 10.0;
+            }
+            internet.pass(TICK_NANOS);
+        }
+        return Double.POSITIVE_INFINITY;
+    }
+
+    /// The longest time in the next minute in which one of them hears nothing.
+    private double longestSilence(String what) {
+        long longest = 0;
+        for (int ticks = 0; ticks < 600; ticks++) {
+            internet.pass(TICK_NANOS);
+            long heard = Math.min(a.heardNanos(b), b.heardNanos(a));
+            longest = Math.max(longest, internet.nowNanos() - heard);
+        }
+        double seconds = longest / 1e9;
+        System.out.printf("%s: %.1f s%n", what, seconds);
+        return seconds;
+    }
+
+    @Test
+    void routersThatAcceptEverythingArePassedWithinSeconds() {
+        start(SimulatedNat.ACCEPTING);
+        double seconds = secondsUntilDirect();
+        System.out.printf("accepting routers: %.1f s%n", seconds);
+        assertTrue(seconds < 10, seconds + " s");
+    }
+
+    @Test
+    void aNatThatForgetsADirectPathIsPassedAgain() {
+        start(SimulatedNat.PORT_RESTRICTED);
+        assertTrue(secondsUntilDirect() < 10);
+        internet.pass(TimeUnit.SECONDS.toNanos(30));
+        a.router().restart();
+        assertTrue(longestSilence("NAT started anew") < 6);
+        assertTrue(isDirect());
+    }
+
+    /// Counters are read once a second, so the time depends on when the block begins.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 200, 400, 600, 800})
+    void aPathThatIsBlockedOneWayIsReplacedByARelay(int millis) {
+        start(SimulatedNat.NONE);
+        assertTrue(secondsUntilDirect() < 10);
+        internet.pass(TimeUnit.MILLISECONDS.toNanos(30_000 + millis));
+        internet.block((to, from) -> to == b && from.equals(a.router().address()));
+        assertTrue(longestSilence("blocked one way") < 10.5);
+        assertFalse(isDirect());
+    }
+}

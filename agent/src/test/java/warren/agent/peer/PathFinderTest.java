@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import warren.agent.map.LocalNat;
+import warren.agent.map.PathSnapshot;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PresharedKey;
+import warren.net.PublicKey;
+
+/// A node behind a NAT, an open member that can forward, and a peer behind a NAT of its own. The
+/// test answers for the open member, and for nobody else.
+class PathFinderTest {
+    private static final NodeId SELF = new NodeId(0, 1);
+    private static final NodeId OPEN = new NodeId(0, 2);
+    private static final NodeId PEER = new NodeId(0, 3);
+    private static final Endpoint OWN = endpoint("10.1.0.2", 51820);
+    private static final Endpoint OUTSIDE = endpoint("198.51.100.7", 40_112);
+    private static final Endpoint TUNNEL = endpoint("192.0.2.1", 51820);
+    private static final Endpoint RELAY = endpoint("192.0.2.1", 51822);
+
+    private final Map<Long, Endpoint> asked = new HashMap<>();
+    private final PathFinder finder =
+            new PathFinder(
+                    (_, to, _) -> {
+                        long counter = asked.size();
+                        asked.put(counter, to);
+                        return counter;
+                    },
+                    0);
+    private Endpoint seen = OUTSIDE;
+    private long answers;
+
+    /// Whether the peer answers first what others are asked.
+    private boolean spoiled;
+
+    private long nowNanos;
+
+    private static Endpoint endpoint(String address, int port) {
+        return Endpoint.of(IpAddress.parse(address), port);
+    }
+
+    private static PublicKey key(NodeId id) {
+        byte[] bytes = new byte[32];
+        bytes[0] = (byte) id.low();
+        return new PublicKey(bytes);
+    }
+
+    private void know(boolean peerNamesRelay) {
+        PeerEndpoints open = Topologies.member(OPEN, List.of(TUNNEL), List.of());
+        PeerEndpoints peer =
+                Topologies.member(
+                        PEER,
+                        List.of(endpoint("10.2.0.2", 51820)),
+                        peerNamesRelay ? List.of(OPEN) : List.of());
+        finder.updateTopology(
+                Topologies.of(SELF, OWN.address(), List.of(), List.of(open, peer)), nowNanos);
+    }
+
+    /// Passes some seconds. The open member answers all that it is asked.
+    private void pass(int seconds) {
+        long end = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
+        observe();
+        while (nowNanos < end) {
+            long _ = finder.run(nowNanos);
+            for (; answers < asked.size(); answers++) {
+                Endpoint to = Objects.requireNonNull(asked.get(answers));
+                if (spoiled) {
+                    finder.answered(finder.peer(PEER), answers, OWN, seen, nowNanos);
+                }
+                if (to.address().equals(TUNNEL.address())) {
+                    finder.answered(finder.peer(OPEN), answers, to, seen, nowNanos);
+                }
+            }
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(50);
+        }
+        long _ = finder.run(nowNanos);
+    }
+
+    private void observe() {
+        PeerState open =
+                new PeerState(
+                        key(OPEN),
+                        PresharedKey.none(),
+                        TUNNEL,
+                        null,
+                        nowNanos + 1,
+                        1,
+                        0,
+                        List.of());
+        finder.observe(Map.of(OPEN, open), Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+    }
+
+    private Map<NodeId, Endpoint> choices() {
+        Map<NodeId, Endpoint> choices = new HashMap<>();
+        finder.snapshot().paths().forEach((id, path) -> choices.put(id, path.switchTo()));
+        choices.values().removeIf(Objects::isNull);
+        return choices;
+    }
+
+    @Test
+    void aNodeBehindANatNamesAMemberThatForwardsAndReachesOthersThere() {
+        know(true);
+        pass(3);
+        PathSnapshot news = finder.snapshot();
+        assertEquals(new LocalNat(OUTSIDE, false, true), news.nat());
+        assertEquals(List.of(OPEN), news.relays());
+        assertTrue(Objects.requireNonNull(news.paths().get(OPEN)).nat(), "needs keepalives");
+        assertEquals(Map.of(PEER, RELAY), choices());
+        assertEquals(OPEN, Topologies.relay(news, PEER));
+    }
+
+    @Test
+    void aNodeInTheOpenNamesNobody() {
+        seen = OWN;
+        know(false);
+        pass(3);
+        PathSnapshot news = finder.snapshot();
+        assertNull(news.nat());
+        assertEquals(List.of(), news.relays());
+        assertEquals(Map.of(PEER, endpoint("10.2.0.2", 51820)), choices(), "its first candidate");
+    }
+
+    @Test
+    void aNodeInTheOpenThatIsCutOffFromAMemberNamesOneToo() {
+        seen = OWN;
+        know(false);
+        for (int second = 0; second < 15; second++) {
+            pass(1);
+        }
+        assertEquals(List.of(OPEN), finder.snapshot().relays());
+    }
+
+    @Test
+    void aRelayThatHasLeftIsAskedNothing() {
+        know(true);
+        pass(3);
+        finder.updateTopology(
+                Topologies.of(SELF, OUTSIDE.address(), List.of(), List.of()), nowNanos);
+        pass(1);
+        assertEquals(List.of(), finder.snapshot().relays());
+    }
+
+    @Test
+    void nobodyAnswersForAnother() {
+        know(true);
+        spoiled = true;
+        pass(10);
+        assertEquals(List.of(OPEN), finder.snapshot().relays());
+    }
+
+    @Test
+    void anOldAnswerFromElsewhereMovesNoPath() {
+        know(false);
+        Endpoint elsewhere = endpoint("10.1.0.66", 51820);
+        for (int i = 0; i < 20; i++) {
+            finder.answered(finder.peer(PEER), -1, elsewhere, seen, nowNanos);
+            pass(1);
+            assertNotEquals(elsewhere, choices().get(PEER));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import warren.cluster.node.FastCurves;
+
+/// Many nodes, half of them behind NATs, find their paths on virtual time. More of them with
+/// `-Dwarren.paths=200`.
+@ExtendWith(FastCurves.class)
+class PathSimulationTest {
+    private static final int NODES = Integer.getInteger("warren.paths", 30);
+
+    /// How many others each node talks to.
+    private static final int PARTNERS = 3;
+
+    /// What a node may send once for each other, in bytes: some questions and answers.
+    private static final int MOST_AT_FIRST = 600;
+
+    /// What it may send afterwards, in bytes a second.
+    private static final int MOST = 200;
+
+    private static final List<SimulatedNat> NATS =
+            List.of(SimulatedNat.FULL_CONE, SimulatedNat.PORT_RESTRICTED, SimulatedNat.SYMMETRIC);
+
+    private final SimulatedInternet internet = new SimulatedInternet();
+
+    @Test
+    void allPairsWithTrafficReachEachOtherDirectlyWhereTheirNatsLetThem() {
+        Random random = new Random(7);
+        for (int i = 0; i < NODES; i++) {
+            internet.add(i % 2 == 0 ? SimulatedNat.NONE : NATS.get(i / 2 % NATS.size()));
+        }
+        List<SimulatedPaths> nodes = internet.nodes();
+        Map<SimulatedPaths, List<SimulatedPaths>> partners = new HashMap<>();
+        for (SimulatedPaths node : nodes) {
+            List<SimulatedPaths> others = new ArrayList<>();
+            for (int i = 0; i < PARTNERS; i++) {
+                SimulatedPaths other = nodes.get(random.nextInt(NODES));
+                if (other != node) {
+                    others.add(other);
+                    node.talkTo(other);
+                }
+            }
+            partners.put(node, others);
+        }
+        internet.pass(TimeUnit.SECONDS.toNanos(10));
+        long first = internet.probeBytes() / NODES / (NODES - 1);
+        internet.pass(TimeUnit.SECONDS.toNanos(50));
+        int relayed = 0;
+        for (SimulatedPaths node : nodes) {
+            for (SimulatedPaths other : Objects.requireNonNull(partners.get(node))) {
+                String pair = node + " to " + other;
+                assertTrue(node.hears(other) && other.hears(node), pair + " is cut off");
+                boolean direct = node.nat().letsThrough(other.nat());
+                assertEquals(direct, !node.isRelayed(other), pair + " is direct");
+                relayed += direct ? 0 : 1;
+            }
+        }
+        long then = internet.probeBytes() / NODES / 50 - first * (NODES - 1) / 50;
+        String cost =
+                "%d nodes, %d pairs relayed: %d bytes of probes for each other node, then %d a second"
+                        .formatted(NODES, relayed, first, then);
+        System.out.println(cost);
+        assertTrue(relayed > 0 && first < MOST_AT_FIRST && then < MOST, cost);
+    }
+}

@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PresharedKey;
+import warren.net.PublicKey;
+
+/// One peer, a second at a time. What the test says answers is asked and answers at once; a packet
+/// leaves every second, and one comes back where the endpoint in use works.
+class PeerPathTest {
+    private static final Endpoint NEAR = endpoint("10.1.0.3", 51820);
+    private static final Endpoint FAR = endpoint("192.0.2.1", 51820);
+    private static final Endpoint RELAY = endpoint("198.51.100.1", 51822);
+    private static final Endpoint OTHER = endpoint("198.51.100.2", 51822);
+
+    private PeerPath path = path(true);
+    private long nowNanos;
+    private long sent;
+    private long received;
+    private @Nullable Endpoint inUse;
+    private Set<Endpoint> working = Set.of();
+    private List<Endpoint> direct = List.of(NEAR, FAR);
+    private boolean hidden;
+    private boolean alive = true;
+    private List<Endpoint> relays = List.of(RELAY, OTHER);
+
+    private static PeerPath path(boolean upgrades) {
+        return new PeerPath(upgrades, PeerPathTest::kind, 0);
+    }
+
+    private static PeerPath.Kind kind(Endpoint at) {
+        if (at.port() == 51822) {
+            return PeerPath.Kind.RELAY;
+        }
+        return at.equals(NEAR) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
+    }
+
+    private static Endpoint endpoint(String address, int port) {
+        return Endpoint.of(IpAddress.parse(address), port);
+    }
+
+    private PeerEndpoints reach() {
+        List<NodeId> named = hidden ? List.of(new NodeId(0, 9)) : List.of();
+        return new PeerEndpoints(new NodeId(0, 1), alive, direct, List.of(), null, named);
+    }
+
+    /// Returns how many seconds pass until the endpoint is in use; -1 if it never is.
+    private int secondsUntil(Endpoint wanted) {
+        for (int seconds = 0; seconds < 300; seconds++) {
+            if (wanted.equals(inUse)) {
+                return seconds;
+            }
+            second();
+        }
+        return -1;
+    }
+
+    private void observe(Endpoint at, long rx, long tx) {
+        PeerState state =
+                new PeerState(
+                        new PublicKey(new byte[32]),
+                        PresharedKey.none(),
+                        at,
+                        null,
+                        rx,
+                        tx,
+                        0,
+                        List.of());
+        path.observe(state, at, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+    }
+
+    private void second() {
+        sent += 100;
+        received += inUse != null && working.contains(inUse) ? 100 : 0;
+        observe(inUse, received, sent);
+        for (int tick = 0; tick < 10; tick++) {
+            path.know(reach(), relays, nowNanos);
+            for (Endpoint asked : path.next(nowNanos).direct()) {
+                if (working.contains(asked)) {
+                    path.answered(asked, nowNanos);
+                }
+            }
+            Endpoint choice = path.pending();
+            inUse = choice == null ? inUse : choice;
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
+        }
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            second();
+        }
+    }
+
+    @Test
+    void theDirectEndpointThatAnswersIsTakenAtOnce() {
+        working = Set.of(FAR, RELAY);
+        assertEquals(1, secondsUntil(FAR));
+        pass(100);
+        assertEquals(FAR, inUse);
+    }
+
+    @Test
+    void withoutADirectAnswerTheFirstRelayIsTakenWithinASecond() {
+        working = Set.of(RELAY, OTHER);
+        assertEquals(1, secondsUntil(RELAY));
+        pass(600);
+        assertEquals(RELAY, inUse);
+    }
+
+    @Test
+    void aRelayIsTakenAsSoonAsThereIsOne() {
+        relays = List.of();
+        pass(20);
+        assertNull(inUse);
+        relays = List.of(RELAY);
+        assertTrue(secondsUntil(RELAY) <= 2);
+    }
+
+    @Test
+    void aRelayedPeerIsTakenDirectlyOnceItAnswersThere() {
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        pass(30);
+        working = Set.of(RELAY, NEAR);
+        int seconds = secondsUntil(NEAR);
+        assertTrue(0 < seconds && seconds <= 121, seconds + " s");
+    }
+
+    @Test
+    void onlyOneEndLeavesTheRelay() {
+        path = path(false);
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        working = Set.of(RELAY, NEAR);
+        assertEquals(-1, secondsUntil(NEAR));
+    }
+
+    @Test
+    void aDirectPathThatDiesUnderTrafficIsReplacedWithinSevenSeconds() {
+        working = Set.of(FAR);
+        secondsUntil(FAR);
+        pass(60);
+        working = Set.of(RELAY);
+        int seconds = secondsUntil(RELAY);
+        assertTrue(0 < seconds && seconds <= 7, seconds + " s");
+    }
+
+    @Test
+    void aPeerWithoutItsAgentHasTimeToAnswerByItsTunnel() {
+        working = Set.of(FAR);
+        secondsUntil(FAR);
+        pass(60);
+        alive = false;
+        working = Set.of(RELAY);
+        int seconds = secondsUntil(RELAY);
+        assertTrue(12 <= seconds && seconds <= 15, seconds + " s");
+    }
+
+    @Test
+    void aDeadRelayIsReplacedByTheNext() {
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        pass(60);
+        working = Set.of(OTHER);
+        relays = List.of(OTHER); // the first does not answer any more
+        int seconds = secondsUntil(OTHER);
+        assertTrue(0 < seconds && seconds <= 7, seconds + " s");
+    }
+
+    @Test
+    void aRelayThroughWhichThePeerDoesNotAnswerIsReplacedToo() {
+        working = Set.of(OTHER);
+        secondsUntil(RELAY);
+        int seconds = secondsUntil(OTHER);
+        assertTrue(6 <= seconds && seconds <= 10, seconds + " s");
+    }
+
+    @Test
+    void anEndpointThatWorksIsLeftAloneWhateverElseAnswers() {
+        Endpoint roamed = endpoint("203.0.113.9", 4000);
+        inUse = roamed;
+        working = Set.of(roamed, FAR, RELAY);
+        received = 1;
+        pass(200);
+        assertEquals(roamed, inUse);
+        working = Set.of(roamed, NEAR, FAR, RELAY);
+        assertTrue(secondsUntil(NEAR) > 0, "but one on the same link is better");
+    }
+
+    @Test
+    void aTunnelThatLeftABetterEndpointReturnsSoon() {
+        working = Set.of(NEAR, FAR);
+        assertTrue(secondsUntil(NEAR) >= 0);
+        pass(10);
+        inUse = FAR;
+        int seconds = secondsUntil(NEAR);
+        assertTrue(seconds >= 0 && seconds < 8, () -> seconds + " s");
+    }
+
+    @Test
+    void whoIsAskedThroughTheTunnelAsksBack() {
+        path = path(false);
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        pass(30);
+        assertEquals(List.of(), path.next(nowNanos).direct());
+        assertTrue(path.called(nowNanos));
+        assertEquals(direct, path.next(nowNanos).direct());
+    }
+
+    @Test
+    void questionsOnlyOpenThisNodesNatUntilThePeerHasHeardTheCall() {
+        hidden = true;
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        PeerPath.Round first = PeerPath.Round.NONE;
+        while (first.direct().isEmpty()) {
+            observe(RELAY, ++received, sent += 100);
+            first = path.next(nowNanos);
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
+        }
+        assertTrue(first.call() && first.hops() > 0, first.toString());
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
+        assertTrue(path.next(nowNanos).hops() > 0);
+        path.answeredInside(nowNanos);
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
+        assertEquals(0, path.next(nowNanos).hops());
+    }
+
+    @Test
+    void aPeerBehindANatIsAskedOnlyWhereItMayBeNearUntilItAsksToo() {
+        hidden = true;
+        path.know(reach(), relays, nowNanos);
+        assertEquals(List.of(NEAR), path.next(nowNanos).direct());
+    }
+
+    @Test
+    void fromWhereThePeerAskedItIsAskedToo() {
+        Endpoint mapped = endpoint("192.0.2.1", 40_112);
+        working = Set.of(RELAY, mapped);
+        secondsUntil(RELAY);
+        assertTrue(path.askedFrom(mapped, nowNanos));
+        assertTrue(secondsUntil(mapped) <= 1);
+    }
+
+    @Test
+    void whoNamesOtherEndpointsAgainAndAgainIsAskedNoMoreOften() {
+        int questions = 0;
+        for (int tick = 0; tick < 1000; tick++) {
+            direct = List.of(endpoint("203.0.113.1", 1 + tick));
+            path.know(reach(), List.of(), nowNanos);
+            questions += path.next(nowNanos).direct().size();
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
+        }
+        assertTrue(questions <= 41, questions + " in 10 s");
+    }
+
+    /// A call through the tunnel counts as little as news of the peer's endpoints.
+    @Test
+    void whoCallsAgainAndAgainIsAskedNoMoreOften() {
+        working = Set.of(RELAY);
+        secondsUntil(RELAY);
+        int rounds = 0;
+        for (int tick = 0; tick < 1000; tick++) {
+            path.called(nowNanos);
+            path.askedFrom(endpoint("203.0.113.1", 1 + tick), nowNanos);
+            rounds += path.next(nowNanos).direct().isEmpty() ? 0 : 1;
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
+        }
+        assertTrue(rounds <= 41, rounds + " in 10 s");
+    }
+
+    @Test
+    void aPeerThatItsRelaysDoNotReachIsAskedBeyondItsNat() {
+        hidden = true;
+        direct = List.of(FAR);
+        int full = 0;
+        for (int tick = 0; tick < 600; tick++) {
+            observe(inUse, 0, sent += 10);
+            path.know(reach(), relays, nowNanos);
+            PeerPath.Round round = path.next(nowNanos);
+            full += round.hops() == 0 && round.direct().contains(FAR) ? 1 : 0;
+            Endpoint choice = path.pending();
+            inUse = choice == null ? inUse : choice;
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
+        }
+        assertTrue(full > 0);
+    }
+}

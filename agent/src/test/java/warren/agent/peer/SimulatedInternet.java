@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// Carries datagrams between NATs, on virtual time. Confined to one thread.
+final class SimulatedInternet {
+    private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// Of IPv4 and UDP.
+    private static final int HEADERS = 28;
+
+    private record Event(long atNanos, long number, Runnable what) {}
+
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+    private final List<SimulatedPaths> nodes = new ArrayList<>();
+    private final Map<IpAddress, SimulatedPaths> byAddress = new HashMap<>();
+    private long numbers;
+    private long nowNanos;
+    private long probeBytes;
+    private BiPredicate<SimulatedPaths, IpAddress> blocked = (_, _) -> false;
+
+    List<SimulatedPaths> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /// What the records of all other nodes say.
+    List<PeerEndpoints> others(SimulatedPaths self) {
+        return nodes.stream().filter(node -> node != self).map(SimulatedPaths::reach).toList();
+    }
+
+    /// Drops what comes to a node from an address.
+    void block(BiPredicate<SimulatedPaths, IpAddress> what) {
+        blocked = what;
+    }
+
+    SimulatedPaths add(SimulatedNat nat) {
+        int number = nodes.size() + 1;
+        IpAddress address = IpAddress.v4(198 << 24 | 18 << 16 | number);
+        SimulatedPaths node = new SimulatedPaths(this, number, nat, address);
+        nodes.add(node);
+        byAddress.put(address, node);
+        node.start();
+        return node;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    void at(long atNanos, Runnable what) {
+        events.add(new Event(Math.max(atNanos, nowNanos), numbers++, what));
+    }
+
+    void pass(long nanos) {
+        long end = nowNanos + nanos;
+        while (!events.isEmpty() && events.element().atNanos() <= end) {
+            Event event = events.remove();
+            nowNanos = event.atNanos();
+            event.what().run();
+        }
+        nowNanos = end;
+    }
+
+    /// Sends a probe, whose bytes count.
+    void probe(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
+        probeBytes += HEADERS + Probe.LENGTH;
+        send(from, to, receive);
+    }
+
+    long probeBytes() {
+        return probeBytes;
+    }
+
+    /// @param from as the receiver sees it
+    /// @param receive what the node at `to` does, if its NAT lets the datagram in
+    void send(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
+        SimulatedPaths node = byAddress.get(to.address());
+        if (node != null) {
+            at(
+                    nowNanos + DELAY_NANOS,
+                    () -> {
+                        if (!blocked.test(node, from.address()) && node.router().admits(from, to)) {
+                            receive.accept(node);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// What a NAT does with the datagrams of one port behind it.
+enum SimulatedNat {
+    NONE,
+    FULL_CONE,
+    PORT_RESTRICTED,
+
+    /// Like the one before, on a router that accepts what nobody inside has asked for: as Linux
+    /// does without a rule against it. Connection tracking takes that for a conversation of the
+    /// router's own. If the host inside sends there too, it gets another port, until both have been
+    /// silent for 30 s.
+    ACCEPTING,
+    SYMMETRIC;
+
+    /// Whether two nodes behind such NATs can reach each other directly.
+    boolean letsThrough(SimulatedNat other) {
+        return isOpen() || other.isOpen() || (this != SYMMETRIC && other != SYMMETRIC);
+    }
+
+    private boolean isOpen() {
+        return this == NONE || this == FULL_CONE;
+    }
+
+    /// One such NAT, with an address of its own.
+    final class Router {
+        private static final int FIRST_PORT = 40_000;
+        private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+        private final IpAddress address;
+        private final LongSupplier nanoTime;
+        private final Map<String, Integer> ports = new HashMap<>();
+        private final Set<String> contacted = new TreeSet<>();
+
+        /// When the last datagram of a conversation passed that nobody inside began.
+        private final Map<String, Long> unasked = new HashMap<>();
+
+        /// The conversations that have a port of their own, and when they were used last.
+        private final Map<String, Long> displaced = new HashMap<>();
+
+        private int nextPort = FIRST_PORT;
+
+        Router(IpAddress address, LongSupplier nanoTime) {
+            this.address = address;
+            this.nanoTime = nanoTime;
+        }
+
+        IpAddress address() {
+            return address;
+        }
+
+        /// Forgets everything, and begins with other ports.
+        void restart() {
+            ports.clear();
+            contacted.clear();
+            nextPort += 1000;
+        }
+
+        private boolean isFresh(Map<String, Long> conversations, String which) {
+            Long last = conversations.get(which);
+            return last != null && nanoTime.getAsLong() - last < FORGET_NANOS;
+        }
+
+        /// From where a datagram to this endpoint seems to come.
+        Endpoint out(Endpoint to) {
+            if (SimulatedNat.this == NONE) {
+                return Endpoint.of(address, 51820);
+            }
+            String mapping = SimulatedNat.this == SYMMETRIC ? to.toString() : "";
+            int port = ports.computeIfAbsent(mapping, _ -> nextPort++);
+            String conversation = port + " " + to;
+            boolean isNew = !contacted.contains(conversation);
+            if (isFresh(displaced, conversation) || (isNew && isFresh(unasked, conversation))) {
+                displaced.put(conversation, nanoTime.getAsLong());
+                port = ports.computeIfAbsent(conversation, _ -> nextPort++);
+            }
+            contacted.add(port + " " + to);
+            return Endpoint.of(address, port);
+        }
+
+        /// Whether it lets a datagram in.
+        boolean admits(@Nullable Endpoint from, Endpoint to) {
+            return switch (SimulatedNat.this) {
+                case NONE -> true;
+                case FULL_CONE -> ports.containsValue(to.port());
+                case PORT_RESTRICTED, SYMMETRIC -> contacted.contains(to.port() + " " + from);
+                case ACCEPTING -> {
+                    String conversation = to.port() + " " + from;
+                    boolean asked = contacted.contains(conversation);
+                    if (!asked) {
+                        unasked.put(conversation, nanoTime.getAsLong());
+                    }
+                    yield asked;
+                }
+            };
+        }
+    }
+}

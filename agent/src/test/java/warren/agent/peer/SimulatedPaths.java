@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.ProbeSocket;
+import warren.agent.map.LocalNat;
+import warren.agent.map.PathSnapshot;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PeerState;
+import warren.net.PresharedKey;
+import warren.net.PublicKey;
+import warren.tunnel.relay.RelayOptions;
+
+/// A node of which only the paths are real: its tunnel sends a byte now and then, and learns where
+/// peers are as WireGuard does. Nodes without a NAT forward for others.
+final class SimulatedPaths {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final PublicKey UNUSED_KEY = new PublicKey(new byte[32]);
+
+    /// The bytes of one: a small ping.
+    private static final int DATAGRAM = 128;
+
+    private static final class Link {
+        private @Nullable Endpoint at;
+
+        /// The endpoint before, to which our device does not go back for a second.
+        private @Nullable Endpoint left;
+
+        private long leftNanos;
+        private long received;
+        private long sent;
+        private long heardNanos = -1;
+    }
+
+    private final SimulatedInternet internet;
+    private final NodeId id;
+    private final SimulatedNat nat;
+    private final SimulatedNat.Router router;
+    private final Endpoint own;
+    private final PathFinder finder;
+    private final Map<NodeId, Link> links = new HashMap<>();
+    private final Set<NodeId> partners = new HashSet<>();
+
+    /// The members that this node forwards for, and from where they come.
+    private final Map<NodeId, Endpoint> forwarded = new HashMap<>();
+
+    /// When this node's relay runs; 0 before anybody asked for it.
+    private long relayNanos;
+
+    private PathSnapshot snapshot = PathSnapshot.NONE;
+    private PeerEndpoints reach;
+    private List<PeerEndpoints> known = List.of();
+    private long counter;
+    private long dueNanos;
+    private boolean gathering;
+
+    SimulatedPaths(SimulatedInternet internet, int number, SimulatedNat nat, IpAddress outside) {
+        this.internet = internet;
+        this.id = new NodeId(0, number);
+        this.nat = nat;
+        this.router = nat.new Router(outside, internet::nowNanos);
+        IpAddress inside = IpAddress.v4(10 << 24 | number << 8 | 2);
+        this.own = Endpoint.of(nat == SimulatedNat.NONE ? outside : inside, 51820);
+        this.reach = Topologies.member(id, List.of(own), List.of());
+        this.finder = new PathFinder(this::ask, internet.nowNanos());
+    }
+
+    SimulatedNat nat() {
+        return nat;
+    }
+
+    SimulatedNat.Router router() {
+        return router;
+    }
+
+    void talkTo(SimulatedPaths other) {
+        partners.add(other.id);
+    }
+
+    boolean isRelayed(SimulatedPaths other) {
+        return finder.peer(other.id) != null && finder.peer(other.id).path().isRelayed();
+    }
+
+    /// Whether something has come from the other within three seconds.
+    boolean hears(SimulatedPaths other) {
+        long heardNanos = link(other.id).heardNanos;
+        return heardNanos >= 0 && internet.nowNanos() - heardNanos < 3 * SECOND;
+    }
+
+    /// When something has come from the other, in nanoseconds; negative if nothing ever has.
+    long heardNanos(SimulatedPaths other) {
+        return link(other.id).heardNanos;
+    }
+
+    private Link link(NodeId peer) {
+        return links.computeIfAbsent(peer, _ -> new Link());
+    }
+
+    /// What a record says of this node.
+    PeerEndpoints reach() {
+        return reach;
+    }
+
+    private void announce() {
+        LocalNat behind = snapshot.nat();
+        Endpoint outside = behind == null || !behind.advertised() ? null : behind.outside();
+        List<Endpoint> direct = outside == null ? List.of(own) : List.of(own, outside);
+        PeerEndpoints now = Topologies.member(id, direct, snapshot.relays());
+        reach = reach.equals(now) ? reach : now;
+    }
+
+    void start() {
+        // Nodes do not start all at the same moment.
+        internet.at(id.low() * 1_000_000, this::second);
+    }
+
+    /// What happens once a second: records arrive, the tunnel's device is looked at, and packets
+    /// leave.
+    private void second() {
+        long nowNanos = internet.nowNanos();
+        List<PeerEndpoints> members = internet.others(this);
+        if (!members.equals(known)) {
+            known = members;
+            finder.updateTopology(
+                    Topologies.of(id, own.address(), snapshot.relays(), members), nowNanos);
+        }
+        observe();
+        run();
+        talk();
+        internet.at(nowNanos + SECOND / 2, this::talk);
+        internet.at(nowNanos + SECOND, this::second);
+    }
+
+    private void observe() {
+        long nowNanos = internet.nowNanos();
+        Map<NodeId, PeerState> states = new HashMap<>();
+        links.forEach(
+                (peer, link) -> {
+                    Instant handshake =
+                            link.heardNanos < 0 ? null : Instant.EPOCH.plusNanos(link.heardNanos);
+                    states.put(
+                            peer,
+                            new PeerState(
+                                    UNUSED_KEY,
+                                    PresharedKey.none(),
+                                    link.at,
+                                    handshake,
+                                    link.received,
+                                    link.sent,
+                                    0,
+                                    List.of()));
+                });
+        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+    }
+
+    private void talk() {
+        partners.forEach(peer -> sendData(peer, true));
+    }
+
+    private void run() {
+        long nowNanos = internet.nowNanos();
+        long nextNanos = finder.run(nowNanos);
+        if (finder.snapshot().paths().values().stream().anyMatch(it -> it.switchTo() != null)) {
+            observe(); // a pass reads the device before and after it writes
+            finder.snapshot().paths().forEach(this::choose);
+            observe();
+        }
+        snapshot = finder.snapshot();
+        announce();
+        if (dueNanos <= nowNanos || nextNanos < dueNanos) {
+            dueNanos = nextNanos;
+            internet.at(
+                    nextNanos,
+                    () -> {
+                        if (dueNanos <= internet.nowNanos()) {
+                            run();
+                        }
+                    });
+        }
+    }
+
+    private void choose(NodeId peer, PathSnapshot.Path path) {
+        Link link = link(peer);
+        Endpoint at = path.switchTo();
+        if (at != null && !at.equals(link.at)) {
+
+            link.left = link.at;
+            link.leftNanos = internet.nowNanos();
+            link.at = at;
+        }
+    }
+
+    private long ask(Peer peer, Endpoint to, int hops) {
+        long number = counter++;
+        if (!to.address().isV4()) {
+            askInside(peer.id(), number);
+            return number;
+        }
+        Endpoint from = router.out(to);
+        if (hops == ProbeSocket.HOPS) { // others only open the NAT
+            internet.probe(from, to, node -> node.asked(this, number, from, to));
+        }
+        return number;
+    }
+
+    private void askInside(NodeId peer, long number) {
+        tunnel(
+                peer,
+                node -> {
+                    node.probed(id, inside());
+                    node.tunnel(id, self -> self.answered(node, number, node.inside(), own));
+                });
+    }
+
+    private Endpoint inside() {
+        return Endpoint.of(NodeAddress.of(TestNodes.CLUSTER, id), 51820);
+    }
+
+    /// @param at where the question arrived
+    private void asked(SimulatedPaths by, long number, Endpoint from, Endpoint at) {
+        if (at.port() == RelayOptions.PORT) {
+            forwarded.put(by.id, from);
+            relayNanos = relayNanos == 0 ? internet.nowNanos() + SECOND : relayNanos;
+            if (internet.nowNanos() < relayNanos) {
+                return; // its process has to start
+            }
+        } else {
+            probed(by.id, from);
+            Endpoint _ = router.out(from); // the answer opens the NAT
+        }
+        internet.probe(at, from, node -> node.answered(this, number, at, from));
+    }
+
+    private void answered(SimulatedPaths by, long number, Endpoint from, Endpoint seen) {
+        Peer peer = finder.peer(by.id);
+        runIf(peer != null && finder.answered(peer, number, from, seen, internet.nowNanos()));
+    }
+
+    private void probed(NodeId by, Endpoint from) {
+        Peer peer = finder.peer(by);
+        runIf(peer != null && finder.probedBy(peer, from, internet.nowNanos()));
+    }
+
+    /// Once for what arrives at about the same time, as the agent does.
+    private void runIf(boolean news) {
+        if (news && !gathering) {
+            gathering = true;
+            internet.at(
+                    internet.nowNanos() + GATHER_NANOS,
+                    () -> {
+                        gathering = false;
+                        run();
+                    });
+        }
+    }
+
+    private void sendData(NodeId peer, boolean answer) {
+        link(peer).sent += DATAGRAM;
+        tunnel(
+                peer,
+                node -> {
+                    if (answer) {
+                        node.sendData(id, false);
+                    }
+                });
+    }
+
+    /// Sends something through the tunnel. Who gets it learns where it came from.
+    private void tunnel(NodeId peer, Consumer<SimulatedPaths> receive) {
+        Endpoint to = link(peer).at;
+        if (to == null) {
+            return;
+        }
+        Endpoint from = router.out(to);
+        internet.send(
+                from,
+                to,
+                node -> {
+                    if (to.port() == RelayOptions.PORT) {
+                        node.forward(this, peer, from, receive);
+                    } else if (node.id.equals(peer)) {
+                        node.hear(id, from);
+                        receive.accept(node);
+                    }
+                });
+    }
+
+    private void forward(
+            SimulatedPaths sender, NodeId to, Endpoint from, Consumer<SimulatedPaths> receive) {
+        Endpoint target = forwarded.get(to);
+        if (target == null || !from.equals(forwarded.get(sender.id))) {
+            return;
+        }
+        Endpoint relay = Endpoint.of(own.address(), RelayOptions.PORT);
+        internet.send(
+                relay,
+                target,
+                node -> {
+                    node.hear(sender.id, relay);
+                    receive.accept(node);
+                });
+    }
+
+    private void hear(NodeId peer, Endpoint from) {
+        Link link = link(peer);
+        if (!from.equals(link.left) || internet.nowNanos() - link.leftNanos >= SECOND) {
+            link.at = from;
+        }
+        link.received += DATAGRAM;
+        link.heardNanos = internet.nowNanos();
+    }
+
+    @Override
+    public String toString() {
+        return "node " + id.low() + " (" + nat + ")";
+    }
+}
