@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|member|monitoring|cni [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|member|monitoring|cni|attach [COUNT]: the benchmarks that are system tests. They print their tables as they go.
 bench_nodes() {
     local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
     if [[ $1 == nodes ]]; then
@@ -16,6 +16,8 @@ bench_nodes() {
         test[0]=-Dtest=MonitoringBenchmark
     elif [[ $1 == cni ]]; then
         test=(-Dtest=CniBenchmark)
+    elif [[ $1 == attach ]]; then
+        test=(-Dtest=AttachBenchmark)
     fi
     maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true \
         -Dtest.nodeArgs= -Dtest.redirect=false "${test[@]}"
@@ -30,13 +32,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile) ;;
-        nodes | member | monitoring | cni)
+        nodes | member | monitoring | cni | attach)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring or cni)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring, cni or attach)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then
