@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// A container of this node that is cut off, because another node has a better right to its
-/// address.
+/// A local container that is cut off because another node's claim to its address takes precedence.
 ///
 /// @param container its name on this node
 /// @param address its IPv4 address

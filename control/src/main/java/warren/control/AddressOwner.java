@@ -9,8 +9,8 @@ import java.util.List;
 /// @param id its id in hex
 /// @param state `self`, `alive`, `suspect` or `dead`
 /// @param prefixes its blocks and single addresses, in order
-/// @param asked single addresses that it has asked for and not got yet
-/// @param lost its claims to which another node has the better right
+/// @param asked single addresses that it has claimed tentatively
+/// @param lost its claims that lost to another node's claim
 public record AddressOwner(
         String name,
         String id,

@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// @param network the IPv4 network in CIDR notation
 /// @param network6 the prefix that contains all container IPv6 addresses
-/// @param size how many IPv4 addresses the network has, without those of separate networks
+/// @param size how many IPv4 addresses the network has, excluding isolated networks
 /// @param claimed how many of these belong to some node
 /// @param free how many belong to none
 /// @param owners every node that has not left, this one first

@@ -12,7 +12,7 @@ import warren.control.http.UnixHttp;
 
 /// Sends requests to the agent, and turns its failures into messages for the user.
 final class AgentClient {
-    /// More than the peers of a thousand nodes need (about 0.5 KB each).
+    /// Ample for the peer list of a thousand nodes (about 0.5 KB each).
     private static final int LIMIT = 32 << 20;
 
     /// How long an agent may take to start.
@@ -54,7 +54,7 @@ final class AgentClient {
         }
     }
 
-    /// An agent that starts is waited for: it opens its socket some seconds after it has begun.
+    /// Waits for an agent that is starting: its socket opens a few seconds after launch.
     private UnixHttp connect(Duration limit) throws IOException {
         long end = System.nanoTime() + START.toNanos();
         while (true) {
@@ -74,7 +74,7 @@ final class AgentClient {
         }
     }
 
-    /// Whether there is a process that has written its id to the agent's lock.
+    /// Whether the agent's lock file names a running process.
     private boolean isStarting() {
         try {
             String holder = Files.readString(socket.resolveSibling(ControlClient.LOCK)).strip();

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name the container's name, unique on its node
 /// @param netns path of its network namespace, as the agent sees it
-/// @param address the address it asks for, or a separate network for any of its; null for any of
-///     the common network
+/// @param address the requested address, or an isolated network to allocate from; null to allocate
+///     from the shared network
 /// @param ifname the name of its interface; null for `eth0`
 public record AttachRequest(
         String name, String netns, @Nullable String address, @Nullable String ifname)

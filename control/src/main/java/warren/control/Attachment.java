@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// The answer to `warren attach`.
+/// The response to `warren attach`.
 ///
 /// @param name the container's name
 /// @param address its address, without a prefix length: it is a `/32`

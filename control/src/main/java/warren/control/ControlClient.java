@@ -15,19 +15,19 @@ public final class ControlClient {
     /// Where the agent of this node listens.
     public static final Path SOCKET = Path.of("/run/warren/agent.sock");
 
-    /// The file beside it that holds the process id of the agent from its start on.
+    /// The file next to the socket that holds the agent's PID from startup on.
     public static final String LOCK = "agent.lock";
 
     private static final Duration QUICK = Duration.ofSeconds(20);
 
     /// Requests that change the node may have to wait until the tunnel's process has started.
-    private static final Duration PATIENT = Duration.ofMinutes(1);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     /// A join tries every endpoint of the token in turn, at most 10 s each.
-    private static final Duration SLOW = Duration.ofMinutes(2);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
     /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
-    private static final Duration LEAVE = Duration.ofMinutes(10);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(10);
 
     private final AgentClient http;
 
@@ -40,11 +40,12 @@ public final class ControlClient {
     }
 
     public Membership init(InitRequest request) throws IOException {
-        return Message.read(Membership.class, http.post("/v1/init", request.json(), PATIENT));
+        return Message.read(
+                Membership.class, http.post("/v1/init", request.json(), CHANGE_TIMEOUT));
     }
 
     public Membership join(JoinRequest request) throws IOException {
-        return Message.read(Membership.class, http.post("/v1/join", request.json(), SLOW));
+        return Message.read(Membership.class, http.post("/v1/join", request.json(), JOIN_TIMEOUT));
     }
 
     public Token token() throws IOException {
@@ -71,38 +72,39 @@ public final class ControlClient {
 
     /// Starts a rotation, and returns the status of the key that it replaces.
     public KeyStatus rotateKey() throws IOException {
-        return Message.read(KeyStatus.class, http.post("/v1/key/rotate", new byte[0], PATIENT));
+        return Message.read(
+                KeyStatus.class, http.post("/v1/key/rotate", new byte[0], CHANGE_TIMEOUT));
     }
 
     public SecretStatus secret() throws IOException {
         return Message.read(SecretStatus.class, http.get("/v1/secret", QUICK));
     }
 
-    /// The unreachable members that lack the newest secret. Agents before this route answer 404.
+    /// The unreachable members that lack the newest secret. Older agents respond with 404.
     public List<LaggingNode> laggingNodes() throws IOException {
         return Message.readList(LaggingNode.class, http.get("/v1/secret/lagging", QUICK));
     }
 
     public SecretStatus rotate() throws IOException {
         return Message.read(
-                SecretStatus.class, http.post("/v1/secret/rotate", new byte[0], PATIENT));
+                SecretStatus.class, http.post("/v1/secret/rotate", new byte[0], CHANGE_TIMEOUT));
     }
 
     public NodeRef evict(NodeRequest request) throws IOException {
-        return Message.read(NodeRef.class, http.post("/v1/evict", request.json(), PATIENT));
+        return Message.read(NodeRef.class, http.post("/v1/evict", request.json(), CHANGE_TIMEOUT));
     }
 
     public NodeRef forget(NodeRequest request) throws IOException {
-        return Message.read(NodeRef.class, http.post("/v1/forget", request.json(), PATIENT));
+        return Message.read(NodeRef.class, http.post("/v1/forget", request.json(), CHANGE_TIMEOUT));
     }
 
     public Trust trust() throws IOException {
         return Message.read(Trust.class, http.get("/v1/trust", QUICK));
     }
 
-    /// Returns what is trusted now.
+    /// Returns the updated trusted subnets.
     public Trust trust(TrustRequest request) throws IOException {
-        return Message.read(Trust.class, http.post("/v1/trust", request.json(), PATIENT));
+        return Message.read(Trust.class, http.post("/v1/trust", request.json(), CHANGE_TIMEOUT));
     }
 
     public Endpoints endpoints() throws IOException {
@@ -110,12 +112,14 @@ public final class ControlClient {
     }
 
     public Endpoints endpoints(EndpointRequest request) throws IOException {
-        return Message.read(Endpoints.class, http.post("/v1/endpoints", request.json(), PATIENT));
+        return Message.read(
+                Endpoints.class, http.post("/v1/endpoints", request.json(), CHANGE_TIMEOUT));
     }
 
     /// Returns the membership that this machine had.
     public Membership leave(LeaveRequest request) throws IOException {
-        return Message.read(Membership.class, http.post("/v1/leave", request.json(), LEAVE));
+        return Message.read(
+                Membership.class, http.post("/v1/leave", request.json(), LEAVE_TIMEOUT));
     }
 
     public Status status() throws IOException {
@@ -130,7 +134,7 @@ public final class ControlClient {
         return Message.readList(PeerStatus.class, http.get("/v1/peers", QUICK));
     }
 
-    /// Explains why something is reached from somewhere, or is not.
+    /// Explains why a target is or is not reachable from a source.
     public Explanation why(WhyRequest request) throws IOException {
         return Message.read(Explanation.class, http.post("/v1/why", request.json(), QUICK));
     }
@@ -154,16 +158,18 @@ public final class ControlClient {
     }
 
     public Attachment attach(AttachRequest request) throws IOException {
-        return Message.read(Attachment.class, http.post("/v1/attach", request.json(), PATIENT));
+        return Message.read(
+                Attachment.class, http.post("/v1/attach", request.json(), CHANGE_TIMEOUT));
     }
 
     public Detachment detach(DetachRequest request) throws IOException {
-        return Message.read(Detachment.class, http.post("/v1/detach", request.json(), PATIENT));
+        return Message.read(
+                Detachment.class, http.post("/v1/detach", request.json(), CHANGE_TIMEOUT));
     }
 
     public DockerNetwork docker(boolean enabled) throws IOException {
         String path = enabled ? "/v1/docker/enable" : "/v1/docker/disable";
-        return Message.read(DockerNetwork.class, http.post(path, new byte[0], PATIENT));
+        return Message.read(DockerNetwork.class, http.post(path, new byte[0], CHANGE_TIMEOUT));
     }
 
     public NetworkReport networks() throws IOException {
@@ -172,16 +178,18 @@ public final class ControlClient {
 
     public NetworkReport createNetwork(NetworkRequest request) throws IOException {
         return Message.read(
-                NetworkReport.class, http.post("/v1/networks/create", request.json(), PATIENT));
+                NetworkReport.class,
+                http.post("/v1/networks/create", request.json(), CHANGE_TIMEOUT));
     }
 
     public NetworkReport removeNetwork(NetworkRequest request) throws IOException {
         return Message.read(
-                NetworkReport.class, http.post("/v1/networks/remove", request.json(), PATIENT));
+                NetworkReport.class,
+                http.post("/v1/networks/remove", request.json(), CHANGE_TIMEOUT));
     }
 
     public CniSetup cni(boolean enabled) throws IOException {
         String path = enabled ? "/v1/cni/enable" : "/v1/cni/disable";
-        return Message.read(CniSetup.class, http.post(path, new byte[0], PATIENT));
+        return Message.read(CniSetup.class, http.post(path, new byte[0], CHANGE_TIMEOUT));
     }
 }

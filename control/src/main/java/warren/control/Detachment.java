@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// The answer to `warren detach`.
+/// The response to `warren detach`.
 ///
 /// @param attached whether the container was attached
 public record Detachment(boolean attached) implements Message {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// The answer to `warren docker`.
+/// The response to `warren docker`.
 ///
 /// @param name what Docker calls the overlay network
 /// @param subnet the overlay network in CIDR notation

@@ -3,11 +3,11 @@ package warren.control;
 
 import java.util.List;
 
-/// The answer of `warren why` and `warren doctor`.
+/// The response to `warren why` and `warren doctor`.
 ///
-/// @param good whether everything is as it should be
+/// @param good whether all checks passed
 /// @param verdict one sentence: the cause, and what to do
-/// @param steps what was looked at, in order
+/// @param steps the checks performed, in order
 /// @param findings the problems found, the most relevant first
 public record Explanation(boolean good, String verdict, List<Step> steps, List<Finding> findings)
         implements Message {
@@ -16,8 +16,8 @@ public record Explanation(boolean good, String verdict, List<Step> steps, List<F
     }
 
     public Explanation {
-        findings = Step.some(findings);
+        findings = Step.truncated(findings);
         verdict = Printable.of(verdict);
-        steps = Step.some(steps);
+        steps = Step.truncated(steps);
     }
 }

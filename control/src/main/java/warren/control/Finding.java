@@ -28,7 +28,7 @@ public record Finding(
         return new Finding(code, cause, remedy, command, name);
     }
 
-    /// The problem as one line for people.
+    /// The problem as one human-readable line.
     public String line() {
         return (node == null ? "" : "on " + node + ", ")
                 + cause

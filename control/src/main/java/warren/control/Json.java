@@ -20,12 +20,12 @@ import tools.jackson.databind.node.ObjectNode;
 /// Records as JSON: their components are the fields of an object, in the same order. Unknown fields
 /// are ignored, so that a newer agent can send more to an older client.
 ///
-/// Jackson maps records too, but with it a command takes a third longer.
+/// Jackson's own record mapping would make a command take a third longer.
 final class Json {
     private static final JsonMapper MAPPER = JsonMapper.shared();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /// The constant that stands for all words that an enum does not know, where it has one.
+    /// The constant to which unrecognised enum values map, if the enum has it.
     private static final String UNKNOWN = "UNKNOWN";
 
     private Json() {}
@@ -107,7 +107,7 @@ final class Json {
         }
     }
 
-    /// A list or a boolean may be missing, and what is `@Nullable`.
+    /// Lists, booleans and `@Nullable` fields may be missing.
     private static @Nullable Object field(RecordComponent field, @Nullable JsonNode node)
             throws MalformedJsonException {
         String name = "field " + field.getName();
@@ -130,7 +130,7 @@ final class Json {
         return null;
     }
 
-    /// Null if `node` holds something else.
+    /// Null if `node` has another type.
     private static @Nullable Object value(Type type, JsonNode node, String field)
             throws MalformedJsonException {
         if (type instanceof ParameterizedType list) {
@@ -160,7 +160,7 @@ final class Json {
             Object value = value(type, each, field);
             if (value == null) {
                 String kind = kind(type).replaceFirst("an? ", "");
-                throw new MalformedJsonException(field + " holds more than " + kind + "s");
+                throw new MalformedJsonException(field + " must contain only " + kind + "s");
             }
             all.add(value);
         }

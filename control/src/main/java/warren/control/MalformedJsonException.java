@@ -5,7 +5,7 @@ import java.io.IOException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.TokenStreamLocation;
 
-/// A request or an answer that does not follow the API. The message names the field and what is
+/// A request or a response that does not follow the API. The message names the field and what is
 /// wrong with it.
 public final class MalformedJsonException extends IOException {
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class MalformedJsonException extends IOException {
         super(message);
     }
 
-    /// Says where the text stops being JSON. Jackson's own words are about its settings.
+    /// Reports the position of the syntax error. Jackson's own message refers to its settings.
     public static MalformedJsonException of(JacksonException e) {
         TokenStreamLocation at = e.getLocation();
         return new MalformedJsonException(

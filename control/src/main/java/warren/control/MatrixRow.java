@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One node's paths to some of its peers, and the problems that its local checks found.
 public record MatrixRow(String id, List<Cell> cells, List<Finding> findings) implements Message {
-    /// A row travels in one datagram.
+    /// A row must fit in one datagram.
     private static final int MAX_FINDINGS = 4;
 
     public MatrixRow {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// The answer to `init` and `join`: this node's new membership.
+/// The response to `init` and `join`: this node's new membership.
 ///
 /// @param cluster the cluster's id in hex
 /// @param network the overlay network in CIDR notation

@@ -4,8 +4,8 @@ package warren.control;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// A request or an answer of the agent's API: an immutable record. Its components are the fields of
-/// a JSON object, in the order that `docs/api.md` gives.
+/// A request or a response of the agent's API: an immutable record. Its components are the fields
+/// of a JSON object, in the order that `docs/api.md` gives.
 public interface Message {
     /// This record as UTF-8 JSON.
     default byte[] json() {

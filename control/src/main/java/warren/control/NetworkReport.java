@@ -4,7 +4,7 @@ package warren.control;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The answer to `warren network`.
+/// The response to `warren network`.
 ///
 /// @param networks all named networks, or the one that was created or removed
 /// @param outdated the members whose release does not support named networks

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// What one node finds on its own side of the path to another.
 ///
-/// @param node the name of the node that looked
-/// @param clockMillis its clock, since 1970
-/// @param heardSeconds how long ago anything came from the other node; null if nothing ever did
-/// @param steps what it looked at on its own machine
+/// @param node the name of the node that ran the checks
+/// @param clockMillis its clock, as Unix time
+/// @param heardSeconds time since the last packet from the other node; null if there was none
+/// @param steps the checks that it ran on its own machine
 /// @param findings the problems among the steps; older agents send none
 public record PathSide(
         String node,
@@ -23,7 +23,7 @@ public record PathSide(
     }
 
     public PathSide {
-        findings = Step.some(findings);
-        steps = Step.some(steps);
+        findings = Step.truncated(findings);
+        steps = Step.truncated(steps);
     }
 }

@@ -4,12 +4,12 @@ package warren.control;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The answer of `warren ping`: the path to a node.
+/// The response to `warren ping`: the path to a node.
 ///
 /// @param path as in [PeerStatus]
 /// @param endpoint the address to which WireGuard sends now; null if unknown
 /// @param mtu the largest packet that the tunnel carries to the node
-/// @param hops the whole way first, then its parts if a member relays
+/// @param hops the end-to-end path first, then each leg if it is relayed
 public record PingReport(
         String name, String path, @Nullable String endpoint, int mtu, List<Hop> hops)
         implements Message {
@@ -17,9 +17,9 @@ public record PingReport(
         hops = List.copyOf(hops);
     }
 
-    /// The delay between two nodes, there and back.
+    /// The round-trip times between two nodes.
     ///
-    /// @param micros of each answer, in order; one that did not come is missing
+    /// @param micros of each reply, in order; lost replies are omitted
     public record Hop(String from, String to, int sent, List<Long> micros) {
         public Hop {
             from = Printable.of(from);

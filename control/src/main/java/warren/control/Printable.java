@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-/// Makes text of other nodes fit for a terminal: a hostile member may send anything.
+/// Sanitises text from other nodes for a terminal: a hostile member may send anything.
 final class Printable {
-    /// Three times the longest sentence of ours.
+    /// Three times our longest message.
     private static final int MAX_LENGTH = 2000;
 
     private Printable() {}
 
-    /// Replaces control characters, and cuts what is too long.
+    /// Replaces control characters, and truncates long text.
     static String of(String text) {
         String cut = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH);
         return cut.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");

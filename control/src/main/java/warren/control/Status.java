@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param network the overlay network in CIDR notation; null while uninitialised
 /// @param node this node; null while uninitialised
 /// @param containers the containers attached to this node
-/// @param problems what the agent is trying to do and cannot, one sentence each
+/// @param problems what the agent is failing to do, one sentence each
 /// @param secret the state of the cluster secret; null while uninitialised
 /// @param peers how many of the others it reaches; null while uninitialised
 /// @param unencrypted names of the nodes to which it sends containers' packets unencrypted
@@ -33,7 +33,7 @@ public record Status(
         List<Finding> findings)
         implements Message {
 
-    /// Whether the node belongs to a cluster. The words are part of the API.
+    /// Whether the node belongs to a cluster. The names are part of the API.
     public enum State {
         UNINITIALISED,
         JOINED,

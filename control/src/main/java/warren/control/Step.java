@@ -3,13 +3,13 @@ package warren.control;
 
 import java.util.List;
 
-/// One thing that was looked at to explain why nodes or containers reach each other, or do not.
+/// One check in a connectivity diagnosis of nodes or containers.
 ///
-/// @param node the name of the node that looked
-/// @param about what it looked at, in a word or two
+/// @param node the name of the node that ran the check
+/// @param about what it checked, in a word or two
 /// @param text what it found, from its point of view ("this host"); if bad, also what to do
 public record Step(String node, String about, State state, String text) implements Message {
-    /// An explanation has some thirty.
+    /// An explanation has about thirty.
     private static final int MAX_STEPS = 100;
 
     public Step {
@@ -18,11 +18,11 @@ public record Step(String node, String about, State state, String text) implemen
         text = Printable.of(text);
     }
 
-    /// What a look showed.
+    /// The result of a check.
     public enum State {
         GOOD,
         BAD,
-        /// It could not be found out.
+        /// The check was inconclusive.
         UNKNOWN
     }
 
@@ -38,8 +38,8 @@ public record Step(String node, String about, State state, String text) implemen
         return new Step(node, about, State.UNKNOWN, text);
     }
 
-    /// Another node may have sent any number.
-    static <T> List<T> some(List<T> steps) {
+    /// Truncates the list, since another node may send any number of steps.
+    static <T> List<T> truncated(List<T> steps) {
         return steps.stream().limit(MAX_STEPS).toList();
     }
 

@@ -5,6 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A request to explain why `from` reaches `to`, or does not: `warren why [FROM] TO`.
 ///
-/// @param from a node, a container or an address; null for the node that is asked
+/// @param from a node, a container or an address; null for the node that receives the request
 /// @param to likewise
 public record WhyRequest(@Nullable String from, String to) implements Message {}

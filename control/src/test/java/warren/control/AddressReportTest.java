@@ -40,7 +40,7 @@ class AddressReportTest {
     }
 
     @Test
-    void theReportReadsAsTheContractSays() {
+    void reportMatchesTheContract() {
         assertEquals(
                 "{\"network\":\"10.100.0.0/16\",\"network6\":\"fd12::/48\",\"size\":65536,"
                         + "\"claimed\":65,\"free\":65471,\"owners\":["

@@ -47,7 +47,7 @@ class ControlClientTest {
     }
 
     @Test
-    void readsAnAnswerThatComesInSmallPieces() throws IOException {
+    void readsAFragmentedResponse() throws IOException {
         String body = Status.uninitialised(List.of()).jsonText();
         CompletableFuture<String> request = answer(ok(body), 3);
         assertEquals(Status.State.UNINITIALISED, new ControlClient(socket).status().state());
@@ -55,7 +55,7 @@ class ControlClientTest {
     }
 
     @Test
-    void sendsTheRequestWhole() throws IOException {
+    void sendsTheCompleteRequest() throws IOException {
         CompletableFuture<String> request = answer(ok("{}"), 1000);
         new ControlClient(socket).detach(new DetachRequest("c1"));
         assertTrue(request.join().endsWith("\r\n\r\n{\"name\":\"c1\"}"), request.join());
@@ -89,7 +89,7 @@ class ControlClientTest {
     }
 
     @Test
-    void anAgentThatStartsIsWaitedFor() throws IOException {
+    void waitsForAStartingAgent() throws IOException {
         server.close();
         Files.delete(socket);
         Files.writeString(

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Compares the JSON that other tools rely on letter by letter, and reads it back.
+/// Compares the JSON that other tools rely on character by character, and reads it back.
 class JsonTest {
     private static final NodeStatus NODE =
             new NodeStatus(
@@ -38,7 +38,7 @@ class JsonTest {
                     List.of("10.100.5.0/26", "10.100.0.3/32"));
 
     @Test
-    void statusOfANodeReadsAsTheContractSays() {
+    void nodeStatusMatchesTheContract() {
         Status status =
                 new Status(
                         Status.State.JOINED,
@@ -73,7 +73,7 @@ class JsonTest {
     }
 
     @Test
-    void peersReadAsTheContractSays() {
+    void peersMatchTheContract() {
         assertEquals(
                 "[{\"name\":\"beta\",\"id\":\"ff112233445566778899\",\"address\":\"fd00::2\","
                         + "\"publicKey\":\"a2V5Mg==\",\"state\":\"alive\",\"path\":\"direct\","
@@ -85,7 +85,7 @@ class JsonTest {
     }
 
     @Test
-    void attachmentReadsAsTheContractSays() {
+    void attachmentMatchesTheContract() {
         assertEquals(
                 "{\"name\":\"c1\",\"address\":\"10.100.0.3\",\"gateway\":\"169.254.1.1\","
                         + "\"mtu\":1420}",
@@ -93,14 +93,14 @@ class JsonTest {
     }
 
     @Test
-    void whatAgentsAskEachOtherReadsAsTheirsDo() {
+    void diagnosticMessagesKeepTheirFormat() {
         assertEquals(
                 "{\"ask\":\"side\",\"node\":\"0011\",\"target\":null,\"by\":\"22\"}",
                 MemberQuestion.about(MemberQuestion.Ask.SIDE, "0011", null).by("22").jsonText());
     }
 
     @Test
-    void everyAnswerComesBackAsItWas() throws MalformedJsonException {
+    void everyResponseRoundTrips() throws MalformedJsonException {
         Status joined =
                 new Status(
                         Status.State.JOINED,
@@ -139,7 +139,7 @@ class JsonTest {
     }
 
     @Test
-    void everyRequestComesBackAsItWas() throws MalformedJsonException {
+    void everyRequestRoundTrips() throws MalformedJsonException {
         InitRequest init = new InitRequest("alpha", null, List.of("host:1"));
         assertEquals(init, Message.read(InitRequest.class, init.json()));
         JoinRequest join = new JoinRequest("warren1.x", null, List.of());
@@ -155,7 +155,7 @@ class JsonTest {
     }
 
     @Test
-    void aPeerNeverHeardOfHasNullsNotZeros() throws MalformedJsonException {
+    void uncontactedPeerHasNullsNotZeros() throws MalformedJsonException {
         PeerStatus unheard =
                 new PeerStatus(
                         "n", "i", "a", "k", "suspect", "none", null, null, 0, 0, 1420, List.of());
@@ -181,7 +181,7 @@ class JsonTest {
     void wrongTypesAreNamed() {
         assertMalformed("{\"name\":5}", "field name is not a string");
         assertMalformed("{\"endpoints\":\"x\"}", "field endpoints is not an array");
-        assertMalformed("{\"endpoints\":[1]}", "field endpoints holds more than strings");
+        assertMalformed("{\"endpoints\":[1]}", "field endpoints must contain only strings");
         assertMalformed("[]", "not a JSON object");
         MalformedJsonException missing =
                 assertThrows(

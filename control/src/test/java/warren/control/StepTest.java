@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class StepTest {
-    /// Another node's words end up on the terminal of whoever asks.
+    /// Text from another node ends up on the operator's terminal.
     @Test
     void textOfOtherNodesIsHarmlessToATerminal() throws MalformedJsonException {
         String json =

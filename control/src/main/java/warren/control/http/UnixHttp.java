@@ -59,7 +59,7 @@ public final class UnixHttp implements Closeable {
         return new Response(status, readHeaders(status));
     }
 
-    /// Lets the body take any time, as an event stream does.
+    /// Removes the deadline, for a long-lived body such as an event stream.
     public void clearTimeout() {
         socket.setTimeout(FOREVER);
     }
