@@ -10,7 +10,7 @@ import warren.linux.libc.FileCalls;
 import warren.linux.libc.Outcome;
 
 /// Wakes a loop that waits in [Poll] (`eventfd(2)`). Any thread may [#signal]. The loop calls
-/// [#clear] before it looks at its work, so that no signal in between is lost. Several signals wake
+/// [#clear] before it checks for work, so that no signal in between is lost. Several signals wake
 /// it once.
 public final class EventFd implements AutoCloseable {
     private final Arena arena = Arena.ofShared();
@@ -35,7 +35,7 @@ public final class EventFd implements AutoCloseable {
     /// Makes the descriptor readable. Does nothing after [#close], so late signals are harmless.
     public synchronized void signal() {
         if (fd.isOpen()) {
-            // EAGAIN would mean that 2^64 - 2 signals already wait: the loop is awake.
+            // EAGAIN would mean that 2^64 - 2 signals are pending: the loop is awake.
             var _ = FileCalls.write(fd.number(), one, 0, Long.BYTES);
         }
     }

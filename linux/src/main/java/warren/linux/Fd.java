@@ -4,10 +4,10 @@ package warren.linux;
 import java.util.concurrent.atomic.AtomicInteger;
 import warren.linux.libc.FileCalls;
 
-/// A file descriptor with one owner, who closes it once.
+/// A file descriptor with one owner, which closes it once.
 ///
 /// Thread-safe in itself, but the kernel may reuse the number as soon as it is closed. So the owner
-/// closes it only after every loop that uses it has ended.
+/// closes it only after every loop that uses it has stopped.
 public final class Fd implements AutoCloseable {
     private static final int CLOSED = -1;
 
@@ -34,7 +34,7 @@ public final class Fd implements AutoCloseable {
         return number.get() != CLOSED;
     }
 
-    /// Idempotent. Ignores the kernel's answer: the descriptor is closed in any case.
+    /// Idempotent. Ignores errors: the descriptor is closed in any case.
     @Override
     public void close() {
         int value = number.getAndSet(CLOSED);

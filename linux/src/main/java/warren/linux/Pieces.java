@@ -9,8 +9,8 @@ import java.util.Objects;
 import warren.linux.libc.FileCalls;
 import warren.linux.libc.Structs;
 
-/// Pieces of memory that one `writev(2)` writes together, so that nothing is copied to join them.
-/// The memory must stay in place until it is written. Confined to one loop.
+/// Buffers for one gather write (`writev(2)`), which avoids copying them. The memory must stay
+/// valid until it is written. Confined to one loop.
 public final class Pieces {
     private static final long SIZE = Structs.iovec.byteSize();
     private static final long BASE = Structs.offset(Structs.iovec, "iov_base");
@@ -21,7 +21,7 @@ public final class Pieces {
     private int count;
 
     /// @param arena owned by the loop; must outlive this object
-    /// @param capacity the most pieces; the kernel accepts 1024 (`UIO_MAXIOV`)
+    /// @param capacity the maximum number of buffers; the kernel accepts 1024 (`UIO_MAXIOV`)
     public Pieces(Arena arena, int capacity) {
         this.vectors = arena.allocate(Structs.iovec, capacity);
         this.capacity = capacity;

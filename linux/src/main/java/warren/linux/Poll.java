@@ -31,7 +31,7 @@ public final class Poll {
     private int size;
 
     /// @param arena owned by the loop; must outlive this object
-    /// @param capacity the most descriptors to wait for
+    /// @param capacity the maximum number of descriptors
     public Poll(Arena arena, int capacity) {
         this.entries = arena.allocate(Structs.pollfd, capacity);
         this.capacity = capacity;
@@ -39,7 +39,7 @@ public final class Poll {
 
     /// Adds `fd` and returns its slot.
     ///
-    /// @param events [#READ], [#WRITE], both, or 0 for errors alone
+    /// @param events [#READ], [#WRITE], both, or 0 for errors only
     public int add(Fd fd, int events) {
         if (size == capacity) {
             throw new IllegalStateException("all " + capacity + " slots are taken");
@@ -56,10 +56,10 @@ public final class Poll {
         entries.set(JAVA_SHORT, slot * SIZE + REVENTS, (short) 0);
     }
 
-    /// Waits until a slot is ready, the time is over, or a signal interrupts. Returns the number of
-    /// ready slots, which may be 0.
+    /// Waits until a slot is ready, the timeout expires, or a signal interrupts. Returns the number
+    /// of ready slots, which may be 0.
     ///
-    /// @param timeoutMillis 0 returns at once, a negative number waits for ever
+    /// @param timeoutMillis 0 returns at once, a negative number waits indefinitely
     public int await(int timeoutMillis) throws ErrnoException {
         return Outcome.check(SocketCalls.poll(entries, size, timeoutMillis), "poll");
     }

@@ -44,7 +44,7 @@ public final class Processes {
         }
     }
 
-    /// Whether the process has root's rights over files.
+    /// Whether the process has root's file permissions.
     public static boolean isRoot() {
         return ProcessCalls.geteuid() == 0;
     }

@@ -42,7 +42,7 @@ final class ProcessesTest {
     }
 
     @Test
-    void knowsRoot() throws Exception {
+    void detectsRoot() throws Exception {
         Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         assertEquals(user.equals(0), Processes.isRoot());
     }

@@ -103,7 +103,7 @@ final class WaitingTest {
 
     @Test
     @Tag("allocation")
-    void wakingAndWaitingMakesNoGarbage() throws Exception {
+    void wakingAndWaitingDoNotAllocate() throws Exception {
         try (Arena arena = Arena.ofConfined();
                 EventFd wake = EventFd.open()) {
             var poll = new Poll(arena, 1);

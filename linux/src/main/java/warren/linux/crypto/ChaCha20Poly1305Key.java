@@ -62,7 +62,7 @@ public final class ChaCha20Poly1305Key implements AutoCloseable {
         }
     }
 
-    /// Encrypts `length` bytes at `offset` and writes the tag behind them. `memory` must have room
+    /// Encrypts `length` bytes at `offset` and writes the tag after them. `memory` must have room
     /// for it.
     ///
     /// @param memory native memory
@@ -127,7 +127,7 @@ public final class ChaCha20Poly1305Key implements AutoCloseable {
         }
     }
 
-    /// The address of a checked range of native memory that has room for a tag behind it.
+    /// The address of a checked range of native memory that has room for a tag after it.
     static long address(MemorySegment memory, long offset, int length) {
         Objects.checkFromIndexSize(offset, (long) length + TAG_LENGTH, memory.byteSize());
         if (!memory.isNative() || length < 0) {

@@ -17,7 +17,7 @@ import java.util.Objects;
 /// Uses one manager of the library, which finishes this cipher before the call returns. Allocates
 /// nothing after construction. One thread at a time.
 public final class CipherBurst {
-    /// The most packets of one run: `IMB_MAX_BURST_SIZE`.
+    /// The maximum number of packets per run: `IMB_MAX_BURST_SIZE`.
     public static final int MOST = 128;
 
     public static final int TAG_LENGTH = ChaCha20Poly1305Key.TAG_LENGTH;
@@ -56,7 +56,7 @@ public final class CipherBurst {
         count = 0;
     }
 
-    /// Adds a packet to encrypt: `length` bytes at `offset`, with the tag written behind them.
+    /// Adds a packet to encrypt: `length` bytes at `offset`, with the tag written after them.
     /// `memory` must have room for it. Memory and key must stay valid until the run is over.
     ///
     /// @param memory native memory

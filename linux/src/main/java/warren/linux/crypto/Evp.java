@@ -8,7 +8,7 @@ import warren.linux.libc.Native;
 /// The functions of `<openssl/evp.h>` that an AEAD needs, the same in OpenSSL 1.1 and 3. Pointers
 /// are `long`s, so that a call per packet allocates no segment.
 ///
-/// Only [Libcrypto] uses this class, once it knows that the library is there. The handles are
+/// Only [Libcrypto] uses this class, once it knows that the library is present. The handles are
 /// constants, so that calls through them compile to plain calls.
 ///
 /// Measured on a Xeon with OpenSSL 3.0.19, in CPU time: a packet of 1400 bytes takes 1.2 to 1.5 µs

@@ -10,8 +10,7 @@ import warren.linux.libc.Native;
 /// Intel's Multi-Buffer Crypto for IPsec library, found at run time: nothing is linked against it.
 /// On a processor with AVX-512, its ChaCha20-Poly1305 costs less than half of libcrypto's.
 ///
-/// Each of the library's managers serves one thread at a time. This class lends them out.
-/// Thread-safe.
+/// Each of the library's managers serves one thread at a time. This class pools them. Thread-safe.
 public final class IpsecMb {
     private static final List<String> NAMES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
@@ -20,8 +19,7 @@ public final class IpsecMb {
     private static final int FIRST_VERSION = 0x010300;
     private static final int BEHIND_LAST_VERSION = 0x030000;
 
-    /// The bursts not in use. There are as many in all as threads have ever worked at the same
-    /// time.
+    /// The idle bursts. The pool grows to the peak number of concurrent threads.
     private final ArrayDeque<CipherBurst> idle = new ArrayDeque<>();
 
     private IpsecMb() {

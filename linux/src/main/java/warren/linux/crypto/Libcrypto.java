@@ -38,7 +38,7 @@ public final class Libcrypto {
         return Native.load(NAMES).filter(Libcrypto::isKnown);
     }
 
-    /// The name `libcrypto.so` can stand for any version.
+    /// The name `libcrypto.so` can refer to any version.
     private static boolean isKnown(Native.Library library) {
         long major =
                 library.function("OpenSSL_version_num")

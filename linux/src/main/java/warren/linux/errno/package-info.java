@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Errors of the kernel: their numbers and names, and the exception that carries one together with
-/// the operation and its object. All other packages of this module use it.
+/// Kernel errors: their numbers and names, and the exception that carries one together with the
+/// operation and its target. All other packages of this module use it.
 @NullMarked
 package warren.linux.errno;
 

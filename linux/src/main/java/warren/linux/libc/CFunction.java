@@ -9,12 +9,12 @@ import java.lang.invoke.MethodHandle;
 
 /// A C function that takes up to six integers or pointers and returns one, or nothing.
 ///
-/// Whatever its prototype is, it is called with six `long`s. On 64-bit Linux these travel in
-/// registers of their own. A function reads only the registers of its own parameters, and only the
-/// low half for an `int`, which is sign-extended as some functions demand. Variadic functions are
-/// no exception. If an `int` function returns, the high half of the `long` is undefined: cast it.
+/// Whatever its prototype is, it is called with six `long`s. On 64-bit Linux these are each passed
+/// in a register. A function reads only the registers of its own parameters, and only the low half
+/// for an `int`, which is sign-extended as some functions demand. Variadic functions are no
+/// exception. If an `int` function returns, the high half of the `long` is undefined: cast it.
 /// Individual prototypes would cost a class generated at run time and a dozen method handles for
-/// each function: half a second in all at the start.
+/// each function: half a second in total at startup.
 ///
 /// Immutable; a record because the JVM treats the fields of constant records as constants.
 public record CFunction(MemorySegment address) {

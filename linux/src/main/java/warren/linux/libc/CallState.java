@@ -12,8 +12,8 @@ import java.lang.foreign.StructLayout;
 /// The memory in which the linker saves `errno` after a call: one segment per thread, because two
 /// threads that share one would read each other's errors. The memory is freed with the thread.
 ///
-/// The linker slices the segment in every call: 40 bytes of garbage, which the optimising compiler
-/// (C2) removes and the quick one (C1) does not. A process with a packet loop therefore needs C2.
+/// The linker slices the segment in every call: 40 bytes of garbage, which C2 eliminates and C1
+/// does not. A process with a packet loop therefore needs C2.
 final class CallState {
     private static final StructLayout LAYOUT = Linker.Option.captureStateLayout();
     private static final long ERRNO = LAYOUT.byteOffset(PathElement.groupElement("errno"));

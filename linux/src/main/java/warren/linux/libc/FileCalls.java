@@ -5,9 +5,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 
-/// Files and descriptors: `open(2)`, `read(2)`, `ioctl(2)`, `eventfd(2)` and their neighbours.
-/// Methods return the result or `-errno`. They do not keep buffers after the call. Thread-safe: no
-/// state.
+/// Files and descriptors: `open(2)`, `read(2)`, `ioctl(2)`, `eventfd(2)` and related calls. Methods
+/// return the result or `-errno`. They do not keep buffers after the call. Thread-safe: no state.
 public final class FileCalls {
     // <asm-generic/fcntl.h>
     public static final int O_RDONLY = 0;
@@ -47,7 +46,7 @@ public final class FileCalls {
         }
     }
 
-    /// `close(2)`, never repeated: Linux frees the descriptor even if it returns `EINTR`, so a
+    /// `close(2)`, never retried: Linux frees the descriptor even if it returns `EINTR`, so a
     /// second call could close a file that another thread has just opened.
     public static int close(int fd) {
         return close.once(fd);

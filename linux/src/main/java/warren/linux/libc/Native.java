@@ -12,11 +12,10 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Finds C functions and makes method handles for them. No other class does.
+/// Finds C functions and creates method handles for them. No other class does.
 ///
-/// Other libraries than the C library are opened with `dlopen(3)`, so that the linker is the only
-/// restricted API in the whole project. They stay loaded for the life of the process. Thread-safe:
-/// no state.
+/// Libraries other than libc are opened with `dlopen(3)`, so that the linker is the only restricted
+/// API in the whole project. They stay loaded for the life of the process. Thread-safe: no state.
 public final class Native {
     /// `RTLD_NOW | RTLD_LOCAL` of `<dlfcn.h>`.
     private static final int RTLD_NOW = 2;
@@ -40,7 +39,7 @@ public final class Native {
         }
     }
 
-    /// A call only fails if the handle has other types: our bug.
+    /// A call fails only if the handle's types do not match, which is a bug.
     static LinkageError broken(Throwable cause) {
         return new LinkageError("a native call does not fit its handle", cause);
     }

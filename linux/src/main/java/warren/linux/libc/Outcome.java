@@ -7,7 +7,7 @@ import warren.linux.errno.ErrnoException;
 public final class Outcome {
     private Outcome() {}
 
-    /// Returns a good result. Throws for a bad one, and names the `operation` that failed.
+    /// Returns a successful result. For an error, throws an exception that names `operation`.
     public static int check(int result, String operation) throws ErrnoException {
         if (result < 0) {
             throw new ErrnoException(operation, -result);
@@ -15,7 +15,7 @@ public final class Outcome {
         return result;
     }
 
-    /// Like [#check(int, String)], and also names the object: `ioctl TUNSETIFF wg0`.
+    /// Like [#check(int, String)], and also names the target: `ioctl TUNSETIFF wg0`.
     public static int check(int result, String operation, Object object) throws ErrnoException {
         if (result < 0) {
             throw new ErrnoException(operation + " " + object, -result);

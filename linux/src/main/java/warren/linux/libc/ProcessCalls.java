@@ -5,7 +5,7 @@ import java.lang.foreign.Arena;
 
 /// The process and its threads: identity, signals, namespaces, mounts. Methods return the result or
 /// `-errno`. Thread-safe: no state here. `setns` and `unshare` change only the calling thread, so
-/// call them on a platform thread that ends with the work.
+/// call them on a platform thread that exits afterwards.
 public final class ProcessCalls {
     // <linux/sched.h>
     public static final int CLONE_NEWNS = 0x00020000;

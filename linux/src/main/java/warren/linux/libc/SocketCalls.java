@@ -170,8 +170,8 @@ public final class SocketCalls {
         }
     }
 
-    /// `poll(2)`: returns how many entries of `pollfds` have events; a negative timeout waits for
-    /// ever.
+    /// `poll(2)`: returns how many entries of `pollfds` have events; a negative timeout waits
+    /// indefinitely.
     ///
     /// If a signal interrupts the wait, returns 0 as after a timeout: the caller's loop checks its
     /// own clock anyway, and repeating the call here would wait for the whole timeout again.

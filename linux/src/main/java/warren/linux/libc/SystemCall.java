@@ -7,8 +7,8 @@ import java.lang.invoke.MethodHandle;
 import warren.linux.errno.Errno;
 
 /// A function of the C library that reports errors through `errno`: returns the result or `-errno`.
-/// Called as [CFunction] says. Allocates nothing once compiled. Immutable; a record because the JVM
-/// treats the fields of constant records as constants.
+/// See [CFunction] for the calling convention. Allocates nothing once compiled. Immutable; a record
+/// because the JVM treats the fields of constant records as constants.
 record SystemCall(MemorySegment address) {
     private static final MethodHandle HANDLE =
             Native.link(CFunction.SHAPE, Linker.Option.captureCallState("errno"));
@@ -17,7 +17,7 @@ record SystemCall(MemorySegment address) {
         return new SystemCall(Native.libc(name));
     }
 
-    /// Calls the function, again if a signal interrupts it.
+    /// Calls the function, and retries if a signal interrupts it.
     int repeat(long a, long b) {
         return repeat(a, b, 0);
     }

@@ -8,7 +8,7 @@ public final class NamespaceException extends IOException {
     private static final long serialVersionUID = 1;
 
     public enum Reason {
-        /// There is nothing at the path: the container has ended.
+        /// There is nothing at the path: the container has exited.
         GONE,
         /// The file at the path is not a network namespace, or no longer one.
         NOT_A_NAMESPACE,
@@ -16,7 +16,7 @@ public final class NamespaceException extends IOException {
         PERMISSION,
         /// There is already something at the path of the new namespace.
         EXISTS,
-        /// The kernel refused for another reason; the message has its errno.
+        /// The call failed for another reason; the message has its errno.
         FAILED
     }
 

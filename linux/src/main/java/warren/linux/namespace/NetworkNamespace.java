@@ -44,7 +44,7 @@ public final class NetworkNamespace implements AutoCloseable {
     ///
     /// @throws NamespaceException if it is gone, is something else, or we may not open it
     public static NetworkNamespace open(Path path) throws NamespaceException {
-        // O_NONBLOCK, because somebody else chose the path and it might be a FIFO.
+        // O_NONBLOCK, because the path is supplied externally and might be a FIFO.
         int flags = FileCalls.O_RDONLY | FileCalls.O_CLOEXEC | FileCalls.O_NONBLOCK;
         int fd = FileCalls.open(path.toString(), flags, 0);
         if (fd < 0) {
@@ -70,7 +70,7 @@ public final class NetworkNamespace implements AutoCloseable {
         return open(OWN);
     }
 
-    /// Makes a namespace without a path. It disappears once it is closed and no process is in it.
+    /// Creates a namespace without a path. It disappears once it is closed and no process is in it.
     public static NetworkNamespace createUnnamed() throws NamespaceException {
         return onOwnThread(
                 "netns-new",
@@ -80,11 +80,11 @@ public final class NetworkNamespace implements AutoCloseable {
                 });
     }
 
-    /// Makes a namespace and binds it to `path`. If that is in `/run/netns`, `ip netns exec` finds
-    /// it. The directory must exist. Other mount namespaces see the path only if they share the
-    /// directory's mount.
+    /// Creates a namespace and binds it to `path`. If that is in `/run/netns`, `ip netns exec`
+    /// finds it. The directory must exist. Other mount namespaces see the path only if they share
+    /// the directory's mount.
     ///
-    /// @throws NamespaceException with reason `EXISTS` if there is something already
+    /// @throws NamespaceException with reason `EXISTS` if the path already exists
     public static NetworkNamespace create(Path path) throws NamespaceException {
         try {
             Files.createFile(path);
@@ -109,7 +109,7 @@ public final class NetworkNamespace implements AutoCloseable {
         }
     }
 
-    /// Unbinds the path and deletes it; false if there was nothing. The namespace itself exists as
+    /// Unbinds the path and deletes it; false if it did not exist. The namespace itself exists as
     /// long as a process is in it or has it open.
     ///
     /// @throws NamespaceException with `NOT_A_NAMESPACE` if there is a file of another kind
@@ -155,7 +155,7 @@ public final class NetworkNamespace implements AutoCloseable {
     /// Runs `work` on a new platform thread inside the namespace, waits for it, and returns or
     /// throws its result. Sockets opened in it stay in the namespace. The work must not start
     /// threads, not even virtual ones: a new thread inherits the namespace, and a virtual one can
-    /// make the JDK add a carrier thread that stays in it for ever.
+    /// make the JDK add a carrier thread that stays in it permanently.
     ///
     /// @throws NamespaceException if it cannot be entered
     /// @throws X what `work` threw
@@ -226,7 +226,7 @@ public final class NetworkNamespace implements AutoCloseable {
     }
 
     /// Runs `work` on a thread that is never reused, because it may remain in another namespace.
-    /// The thread has ended when this returns, so it does not keep a namespace alive either.
+    /// The thread has exited when this returns, so it does not keep a namespace alive either.
     private static <T, X extends Exception> T onOwnThread(String name, Work<T, ?> work)
             throws NamespaceException, X {
         var task = new FutureTask<T>(work::run);

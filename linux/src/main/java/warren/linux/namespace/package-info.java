@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Network namespaces: open, identify, enter, make and remove them.
+/// Network namespaces: open, identify, enter, create and remove them.
 ///
-/// In Linux, each thread of a process is in a network namespace of its own choice. Work in another
-/// namespace runs on a platform thread made for it, which ends with the work. So no shared thread
-/// is ever in a foreign namespace.
+/// In Linux, the network namespace is a per-thread attribute. Work in another namespace runs on a
+/// dedicated platform thread that exits afterwards. So no shared thread is ever in a foreign
+/// namespace.
 @NullMarked
 package warren.linux.namespace;
 

@@ -52,7 +52,7 @@ public final class Nftables implements AutoCloseable {
         return new Nftables(NetlinkSocket.open(NetlinkConstants.NETLINK_NETFILTER));
     }
 
-    /// The number of transactions so far. Each one that changed anything, whoever made it, adds
+    /// The number of transactions so far. Each one that changes anything, from any process, adds
     /// one.
     ///
     /// @throws NetlinkException if the kernel has no nftables
@@ -132,12 +132,13 @@ public final class Nftables implements AutoCloseable {
         return new PayloadWriter().field8(family).field8(0).field16(0);
     }
 
-    /// The attributes of the answer, by type.
+    /// The attributes of the response, by type.
     private Map<Integer, byte[]> ask(
-            String operation, int question, int answer, PayloadWriter query) throws IOException {
+            String operation, int requestType, int responseType, PayloadWriter query)
+            throws IOException {
         for (NetlinkMessage message :
-                socket.ask(new NetlinkRequest(operation, type(question), 0, query))) {
-            if (message.type() == type(answer)) {
+                socket.ask(new NetlinkRequest(operation, type(requestType), 0, query))) {
+            if (message.type() == type(responseType)) {
                 return values(message);
             }
         }

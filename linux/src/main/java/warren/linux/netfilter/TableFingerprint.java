@@ -17,8 +17,8 @@ import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 
-/// Hashes what decides the fate of packets in one `inet` table: its flags, chains, rules and set
-/// elements, but not the values of counters or elements that expire. For one use.
+/// Hashes what affects packet handling in one `inet` table: its flags, chains, rules and set
+/// elements, but not the values of counters or elements that expire. Single use.
 final class TableFingerprint {
     // Numbers of `include/uapi/linux/netfilter/nf_tables.h`.
     private static final int NFT_MSG_GETTABLE = 1;

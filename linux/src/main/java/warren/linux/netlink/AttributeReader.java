@@ -8,9 +8,9 @@ import warren.net.IpAddress;
 
 /// Walks a list of attributes: `while (a.next()) switch (a.type()) { case IFLA_MTU -> a.u32() … }`.
 ///
-/// A value accessor checks the length of the value it reads. The first error sticks and ends the
-/// walk (see `PayloadReader`). Attributes that the caller does not read are skipped whatever they
-/// contain, so newer kernels may add some. Confined to one thread.
+/// A value accessor checks the length of the value it reads. The first error is sticky and ends the
+/// iteration (see `PayloadReader`). Attributes that the caller does not read are skipped whatever
+/// they contain, so newer kernels may add some. Confined to one thread.
 public final class AttributeReader {
     private static final byte[] NOTHING = new byte[0];
 
@@ -117,7 +117,7 @@ public final class AttributeReader {
         return failure.first();
     }
 
-    /// Reports a value that has the right size but no meaning.
+    /// Reports a value that has the right size but is invalid.
     public void fail(Malformed reason) {
         failure.set(reason);
     }

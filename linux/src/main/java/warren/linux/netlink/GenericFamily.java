@@ -4,9 +4,9 @@ package warren.linux.netlink;
 import java.io.IOException;
 import warren.linux.errno.Errno;
 
-/// A family of generic netlink: the kernel gives each a message type while it runs. Immutable.
+/// A family of generic netlink: the kernel assigns its message type at run time. Immutable.
 ///
-/// @param type the message type of its requests and answers
+/// @param type the message type of its requests and responses
 public record GenericFamily(int type) {
     // Numbers of `include/uapi/linux/genetlink.h`.
     private static final int GENL_ID_CTRL = 0x10;
@@ -36,7 +36,7 @@ public record GenericFamily(int type) {
         return new PayloadWriter().field8(command).field8(version).field16(0);
     }
 
-    /// The attributes behind the header of an answer.
+    /// The attributes after the header of a response.
     public static AttributeReader attributes(PayloadReader answer) {
         answer.skip(4);
         return answer.attributes();

@@ -15,6 +15,6 @@ public enum Malformed {
     ATTRIBUTE_LENGTH,
     /// An attribute's value does not have the size of its type.
     VALUE_LENGTH,
-    /// A value of the right size without a meaning, such as a prefix longer than the address.
+    /// A value of the right size that is invalid, such as a prefix longer than the address.
     VALUE
 }

@@ -4,7 +4,7 @@ package warren.linux.netlink;
 import java.io.IOException;
 import warren.linux.errno.Errno;
 
-/// The kernel's refusal of a netlink request: the request, the errno, and the kernel's own
+/// A netlink request that the kernel rejected: the request, the errno, and the kernel's own
 /// explanation if it gave one. Immutable.
 public final class NetlinkException extends IOException {
     private static final long serialVersionUID = 1;
@@ -13,7 +13,7 @@ public final class NetlinkException extends IOException {
     private final int errno;
     private final String kernelText;
 
-    /// @param operation the request and its object, such as `route replace 10.100.0.0/16 dev wg0`
+    /// @param operation the request and its target, such as `route replace 10.100.0.0/16 dev wg0`
     /// @param errno positive
     /// @param kernelText from extended acknowledgement, or empty
     public NetlinkException(String operation, int errno, String kernelText) {

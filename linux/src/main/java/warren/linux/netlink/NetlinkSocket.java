@@ -33,8 +33,8 @@ public final class NetlinkSocket implements AutoCloseable {
     private static final int INITIAL_BUFFER = 32 * 1024;
 
     /// The kernel answers within the call that sends the request. The timeout only keeps a bug from
-    /// hanging us.
-    private static final int ANSWER_TIMEOUT_MILLIS = 10_000;
+    /// causing a hang.
+    private static final int RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     /// If something changes during a dump, it is repeated. If it changes this often, something is
     /// wrong with the machine, and the caller gets an error.
@@ -106,15 +106,15 @@ public final class NetlinkSocket implements AutoCloseable {
         return exchange(request, NetlinkConstants.NLM_F_ACK).messages();
     }
 
-    /// Lists objects. As far as the kernel can tell, the whole list was true at one moment: if a
-    /// change interrupts the dump, it is repeated.
+    /// Lists objects. As far as the kernel can tell, the list is a consistent snapshot: if a change
+    /// interrupts the dump, it is repeated.
     ///
     /// @throws NetlinkException if the kernel refuses, or with `EAGAIN` if changes never stop
     public List<NetlinkMessage> dump(NetlinkRequest request) throws IOException {
         for (int attempt = 0; attempt < DUMP_ATTEMPTS; attempt++) {
-            var answer = exchange(request, NetlinkConstants.NLM_F_DUMP);
-            if (!answer.interrupted()) {
-                return answer.messages();
+            var response = exchange(request, NetlinkConstants.NLM_F_DUMP);
+            if (!response.interrupted()) {
+                return response.messages();
             }
         }
         throw new NetlinkException(
@@ -124,7 +124,7 @@ public final class NetlinkSocket implements AutoCloseable {
     }
 
     /// Requests a list of objects, which [#receive] will return among the events. Call it once,
-    /// before the first [#receive]. That also returns the kernel's answer to the request itself.
+    /// before the first [#receive]. That also returns the kernel's response to the request itself.
     public void announce(NetlinkRequest request) throws IOException {
         lock.lock();
         try {
@@ -140,8 +140,8 @@ public final class NetlinkSocket implements AutoCloseable {
         setOption(NetlinkConstants.NETLINK_ADD_MEMBERSHIP, group, "NETLINK_ADD_MEMBERSHIP");
     }
 
-    /// Sets how many bytes of events the kernel keeps for us before it drops some; beyond the
-    /// system's limit if we may. The kernel rounds the number.
+    /// Sets how many bytes of events the kernel buffers before it drops some; above the system
+    /// limit if permitted. The kernel rounds the number.
     public void receiveBuffer(int bytes) throws IOException {
         lock.lock();
         try {
@@ -203,7 +203,7 @@ public final class NetlinkSocket implements AutoCloseable {
     }
 
     /// Binds to a port of the kernel's choice. Connects to the kernel, so that the socket refuses
-    /// other senders. Asks for errors in words and for strict checking.
+    /// other senders. Asks for extended acks and strict checking.
     private static int bindToKernel(int fd) throws ErrnoException {
         try (Arena arena = Arena.ofConfined()) {
             var address = arena.allocate(SOCKADDR_NL_LENGTH, Integer.BYTES);
@@ -225,13 +225,13 @@ public final class NetlinkSocket implements AutoCloseable {
         }
     }
 
-    private Answer exchange(NetlinkRequest request, int mode) throws IOException {
+    private Response exchange(NetlinkRequest request, int mode) throws IOException {
         lock.lock();
         try {
             requireOpen();
             int own = ++sequence;
             send(request, mode, own);
-            return collect(request.operation(), new Answer(request.operation(), own, port));
+            return collect(request.operation(), new Response(request.operation(), own, port));
         } finally {
             lock.unlock();
         }
@@ -259,16 +259,16 @@ public final class NetlinkSocket implements AutoCloseable {
     }
 
     @GuardedBy("lock")
-    private Answer collect(String operation, Answer answer) throws IOException {
+    private Response collect(String operation, Response response) throws IOException {
         boolean complete = false;
         while (!complete) {
-            if (!awaitReadable(ANSWER_TIMEOUT_MILLIS)) {
+            if (!awaitReadable(RESPONSE_TIMEOUT_MILLIS)) {
                 requireOpen();
                 throw new NetlinkException(operation, Errno.EIO, "the kernel does not answer");
             }
-            complete = answer.accept(NetlinkMessage.parse(receiveDatagram()));
+            complete = response.accept(NetlinkMessage.parse(receiveDatagram()));
         }
-        return answer;
+        return response;
     }
 
     /// Waits until there is something to receive; false after the timeout or if `close` woke us.

@@ -10,7 +10,7 @@ import warren.net.IpAddress;
 
 /// Reads a family's fixed structure field by field, then its attributes.
 ///
-/// The first error sticks, in this reader and in every reader made from it. From then on numbers
+/// The first error is sticky, in this reader and in every reader made from it. From then on numbers
 /// read as 0 and there are no more attributes, so a decoder checks `malformed()` once at its end.
 /// Nothing here throws, whatever the bytes are. Confined to one thread.
 public final class PayloadReader {
@@ -101,7 +101,7 @@ public final class PayloadReader {
         return failure.first();
     }
 
-    /// Reports a value that has the right size but no meaning.
+    /// Reports a value that has the right size but is invalid.
     public void fail(Malformed reason) {
         failure.set(reason);
     }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /// ```
 ///
 /// Numbers are in the host's byte order unless a method says otherwise. A value that does not fit
-/// its attribute is our bug and throws `IllegalArgumentException`. Confined to one thread.
+/// its attribute is a bug and throws `IllegalArgumentException`. Confined to one thread.
 public final class PayloadWriter {
     private static final VarHandle U16 =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.nativeOrder());
@@ -119,7 +119,7 @@ public final class PayloadWriter {
         Arrays.fill(buffer, (byte) 0);
     }
 
-    /// Writes a header and the padding of its value, and returns the offset for the value.
+    /// Writes an attribute's header and padding, and returns the offset of its value.
     private int attribute(int type, int valueLength) {
         int total = checkedLength(NetlinkConstants.NLA_HDRLEN + valueLength);
         reserve(NetlinkConstants.align(length) - length);
@@ -139,9 +139,9 @@ public final class PayloadWriter {
     private int reserve(int count) {
         int at = length;
         if (at + count > buffer.length) {
-            byte[] outgrown = buffer;
+            byte[] oldBuffer = buffer;
             buffer = Arrays.copyOf(buffer, Math.max(2 * buffer.length, at + count));
-            Arrays.fill(outgrown, (byte) 0);
+            Arrays.fill(oldBuffer, (byte) 0);
         }
         length = at + count;
         return at;

@@ -4,7 +4,7 @@
 ///
 /// `PayloadWriter` and `AttributeReader` do not depend on a family. `warren.linux.route` builds
 /// rtnetlink on them; a generic netlink family can do the same. The codec never throws because of
-/// what it reads: we trust the kernel to be honest, but not to be the version we know.
+/// what it reads: the kernel is trusted, but may be of an unknown version.
 @NullMarked
 package warren.linux.netlink;
 

@@ -14,8 +14,8 @@ import warren.net.IpAddress;
 ///  |                          ifa_index (u32)                      |
 /// ```
 ///
-/// `IFA_LOCAL` is the host's own address and `IFA_ADDRESS` that of the far end. Without a far end,
-/// both are the same in IPv4, and IPv6 has only `IFA_ADDRESS`.
+/// `IFA_LOCAL` is the host's own address and `IFA_ADDRESS` that of the remote end. Without a remote
+/// end, both are the same in IPv4, and IPv6 has only `IFA_ADDRESS`.
 final class AddressCodec {
     private AddressCodec() {}
 
@@ -48,7 +48,7 @@ final class AddressCodec {
                 .field32(link);
     }
 
-    /// Null for a message about something else, and for a malformed one; `in` reports the latter.
+    /// Null for a message of another kind, and for a malformed one; `in` reports the latter.
     static @Nullable AssignedAddress decode(PayloadReader in) {
         var family = Inet.family(in.field8());
         int prefixLength = in.field8();
@@ -70,7 +70,7 @@ final class AddressCodec {
         }
         var own = local == null ? far : local;
         if (own == null || prefixLength > own.bits() || link <= 0) {
-            Inet.unsound(in);
+            Inet.markMalformed(in);
             return null;
         }
         var remote = far == null || far.equals(own) ? null : far;

@@ -10,7 +10,7 @@ import warren.net.IpAddress;
 /// @param link index
 /// @param address the host's own
 /// @param prefixLength of the network that the address belongs to
-/// @param remote the far end on a point-to-point link; null if there is none
+/// @param remote the remote address on a point-to-point link; null if there is none
 /// @param scope null lets the kernel choose: universe
 /// @param flags only the kernel sets `TENTATIVE`, `DADFAILED`, `SECONDARY` and `PERMANENT`
 public record AssignedAddress(

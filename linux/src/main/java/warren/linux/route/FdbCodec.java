@@ -6,8 +6,8 @@ import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 import warren.net.IpAddress;
 
-/// Entries of forwarding databases: neighbours of family `AF_BRIDGE`, laid out as [NeighbourCodec]
-/// says.
+/// Entries of forwarding databases: neighbours of family `AF_BRIDGE`, laid out as in
+/// [NeighbourCodec].
 final class FdbCodec {
     private FdbCodec() {}
 
@@ -17,18 +17,18 @@ final class FdbCodec {
     }
 
     static PayloadWriter encode(FdbEntry entry) {
-        int lasting = Neighbour.State.PERMANENT.number | Neighbour.State.NOARP.number;
+        int staticState = Neighbour.State.PERMANENT.number | Neighbour.State.NOARP.number;
         return NeighbourCodec.header(
                         RtnetlinkConstants.AF_BRIDGE,
                         entry.link(),
-                        lasting,
+                        staticState,
                         RtnetlinkConstants.NTF_SELF)
                 .bytes(RtnetlinkConstants.NDA_LLADDR, entry.linkAddress().toBytes())
                 .bytes(RtnetlinkConstants.NDA_DST, entry.remote().toBytes());
     }
 
-    /// Null for an entry without a remote, for a message about something else, and for a malformed
-    /// one; `in` reports the latter.
+    /// Null for an entry without a remote, for a message of another kind, and for a malformed one;
+    /// `in` reports the latter.
     static @Nullable FdbEntry decode(PayloadReader in) {
         int family = in.field8();
         in.skip(3);

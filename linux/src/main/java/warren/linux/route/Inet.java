@@ -36,13 +36,13 @@ final class Inet {
     /// Null if there is no address or the prefix is too long for it; `in` then reports an error.
     static @Nullable IpPrefix prefix(PayloadReader in, @Nullable IpAddress address, int length) {
         if (address == null || length > address.bits()) {
-            unsound(in);
+            markMalformed(in);
             return null;
         }
         return new IpPrefix(address, length);
     }
 
-    static void unsound(PayloadReader in) {
+    static void markMalformed(PayloadReader in) {
         in.fail(Malformed.VALUE);
     }
 }

@@ -61,7 +61,7 @@ final class LinkCodec {
         if (settings.master() != null) {
             out.u32(RtnetlinkConstants.IFLA_MASTER, settings.master());
         }
-        return birth(out, settings);
+        return initialSettings(out, settings);
     }
 
     /// Isolates a bridge's port.
@@ -82,7 +82,7 @@ final class LinkCodec {
     /// link; set these and `up` afterwards.
     static PayloadWriter create(NewLink link) {
         var out = header(0).string(RtnetlinkConstants.IFLA_IFNAME, link.name());
-        birth(out, link.settings());
+        initialSettings(out, link.settings());
         return out.nested(RtnetlinkConstants.IFLA_LINKINFO, info -> kind(info, link));
     }
 
@@ -94,7 +94,7 @@ final class LinkCodec {
                 alias.getBytes(java.nio.charset.StandardCharsets.UTF_8));
     }
 
-    private static PayloadWriter birth(PayloadWriter out, LinkSettings settings) {
+    private static PayloadWriter initialSettings(PayloadWriter out, LinkSettings settings) {
         if (settings.mtu() != null) {
             out.u32(RtnetlinkConstants.IFLA_MTU, settings.mtu());
         }
@@ -124,7 +124,7 @@ final class LinkCodec {
 
     private static void peer(PayloadWriter out, NewLink.Peer peer) {
         header(out, 0, null).string(RtnetlinkConstants.IFLA_IFNAME, peer.name());
-        birth(out, peer.settings());
+        initialSettings(out, peer.settings());
         if (peer.namespace() != null) {
             out.u32(RtnetlinkConstants.IFLA_NET_NS_FD, peer.namespace().fd());
         }
@@ -148,8 +148,8 @@ final class LinkCodec {
         }
     }
 
-    /// Null for a message about something else (bridge ports come as links of family `AF_BRIDGE`),
-    /// and for a malformed one; `in` reports the latter.
+    /// Null for a message of another kind (bridge ports come as links of family `AF_BRIDGE`), and
+    /// for a malformed one; `in` reports the latter.
     static @Nullable Link decode(PayloadReader in) {
         int family = in.field8();
         in.skip(3);

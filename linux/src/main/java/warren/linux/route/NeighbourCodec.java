@@ -51,7 +51,7 @@ final class NeighbourCodec {
                 .field8(0);
     }
 
-    /// Null for a message about something else (a bridge's forwarding entries come as neighbours of
+    /// Null for a message of another kind (a bridge's forwarding entries come as neighbours of
     /// family `AF_BRIDGE`), and for a malformed one; `in` reports the latter.
     static @Nullable Neighbour decode(PayloadReader in) {
         var family = Inet.family(in.field8());
@@ -72,7 +72,7 @@ final class NeighbourCodec {
             }
         }
         if (address == null || in.malformed() != null) {
-            Inet.unsound(in);
+            Inet.markMalformed(in);
             return null;
         }
         return new Neighbour(link, address, linkAddress, state);

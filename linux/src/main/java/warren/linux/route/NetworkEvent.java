@@ -32,7 +32,7 @@ public sealed interface NetworkEvent {
         OVERFLOW,
         /// An event was not understood.
         MALFORMED,
-        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed, or a link has got its first.
+        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed or was set up for a new link.
         SETTINGS
     }
 }

@@ -160,11 +160,11 @@ public final class NetworkMonitor implements AutoCloseable {
     private static <T> @Nullable NetworkEvent event(
             PayloadReader in,
             Function<PayloadReader, @Nullable T> decoder,
-            Function<T, NetworkEvent> maker) {
+            Function<T, NetworkEvent> factory) {
         var object = decoder.apply(in);
         if (in.malformed() != null) {
             return NetworkEvent.Resync.MALFORMED;
         }
-        return object == null ? null : maker.apply(object);
+        return object == null ? null : factory.apply(object);
     }
 }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 
-/// A link to be created, with its initial `settings`. Their `name` must be absent, since the link
-/// has its own `name`. Immutable.
+/// A link to be created, with its initial `settings`. Their `name` must be null, since the link has
+/// its own `name`. Immutable.
 public sealed interface NewLink {
     String name();
 
@@ -18,8 +18,7 @@ public sealed interface NewLink {
         }
     }
 
-    /// A WireGuard device of the kernel's, without keys and peers. `warren.linux.wireguard` gives
-    /// it those.
+    /// A kernel WireGuard device without keys or peers. `warren.linux.wireguard` configures it.
     record Wireguard(String name, LinkSettings settings) implements NewLink {
         public Wireguard {
             check(name, settings);
@@ -34,8 +33,8 @@ public sealed interface NewLink {
     }
 
     /// A VXLAN device without learning and without a default destination: FDB entries say where
-    /// frames go. Over IPv4 its packets have no UDP checksum: kernels have sent wrong ones where
-    /// the checksum within was the network card's to compute, and a NAT on the way.
+    /// frames go. Over IPv4 its packets have no UDP checksum: some kernels send wrong ones if the
+    /// inner checksum is offloaded to the NIC and the path has a NAT.
     ///
     /// @param vni 24 bits
     /// @param local source address of the outer packets; null lets the kernel choose

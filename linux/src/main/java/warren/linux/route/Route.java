@@ -15,9 +15,9 @@ import warren.net.IpPrefix;
 ///
 /// @param destination `0.0.0.0/0` or `::/0` for the default route
 /// @param gateway may be IPv6 for an IPv4 destination
-/// @param link index of the link by which packets leave, or 0
+/// @param link index of the outgoing link, or 0
 /// @param source preferred source address of the host's own packets
-/// @param protocol the program that made it: `RtnetlinkConstants.RTPROT_WARREN` for ours
+/// @param protocol the program that added it: `RtnetlinkConstants.RTPROT_WARREN` for ours
 /// @param scope null chooses like `ip route`: link without a gateway, else universe
 /// @param table 0 means the main table on writing; listed routes always have one
 /// @param priority the metric; 0 lets the kernel choose (0 for IPv4, 1024 for IPv6)

@@ -137,8 +137,8 @@ final class RouteCodec {
         };
     }
 
-    /// Null for a message about something else (multicast routing has families of its own), and for
-    /// a malformed one; `in` reports the latter.
+    /// Null for a message of another kind (multicast routing has families of its own), and for a
+    /// malformed one; `in` reports the latter.
     static @Nullable Route decode(PayloadReader in) {
         var family = Inet.family(in.field8());
         int prefixLength = in.field8();

@@ -75,7 +75,7 @@ public final class Rtnetlink implements AutoCloseable {
                         LinkCodec::hasPrivilegedSourcePorts));
     }
 
-    /// Makes a link and returns the kernel's description of it. All settings, alias included, are
+    /// Creates a link and returns the kernel's description of it. All settings, alias included, are
     /// complete before the link is set up. If the kernel refuses one of them, the link is deleted
     /// again.
     @CanIgnoreReturnValue
@@ -104,7 +104,7 @@ public final class Rtnetlink implements AutoCloseable {
         }
     }
 
-    /// Has a bridge's port exchange no frames with other ports of which the same was asked.
+    /// Isolates a bridge port: it exchanges no frames with other isolated ports.
     public void isolate(int port) throws IOException {
         execute(
                 "bridge port isolate " + port,
@@ -157,7 +157,7 @@ public final class Rtnetlink implements AutoCloseable {
                     RouteCodec.query(filter),
                     RouteCodec::decode);
         } catch (NetlinkException e) {
-            // For the kernel, a table does not exist until somebody adds a route to it.
+            // For the kernel, a table does not exist until a route is added to it.
             if (e.errno() == Errno.ENOENT && filter.table() != 0) {
                 return List.of();
             }
@@ -178,7 +178,7 @@ public final class Rtnetlink implements AutoCloseable {
             return found.isEmpty() ? null : found.getFirst();
         } catch (NetlinkException e) {
             return switch (e.errno()) {
-                // Routes of type prohibit and blackhole answer with the last two.
+                // Routes of type prohibit and blackhole return the last two errors.
                 case Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EACCES, Errno.EINVAL -> null;
                 default -> throw e;
             };
@@ -277,7 +277,7 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ENOENT);
     }
 
-    /// Where a VXLAN device sends what.
+    /// The forwarding database of a VXLAN device.
     public List<FdbEntry> fdb(int link) throws IOException {
         return list("fdb", RtnetlinkConstants.RTM_GETNEIGH, FdbCodec.query(link), FdbCodec::decode);
     }

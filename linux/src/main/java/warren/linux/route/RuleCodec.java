@@ -21,7 +21,7 @@ final class RuleCodec {
         return new PayloadWriter().field8(family.number).field8(0).field16(0).field32(0).field32(0);
     }
 
-    /// Null for a message about something else, and for a malformed one; `in` reports the latter.
+    /// Null for a message of another kind, and for a malformed one; `in` reports the latter.
     static @Nullable Rule decode(PayloadReader in) {
         RuleEntry entry = decodeEntry(in);
         return entry == null ? null : entry.rule();

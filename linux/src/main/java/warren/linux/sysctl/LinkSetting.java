@@ -23,8 +23,8 @@ public enum LinkSetting {
     IPV6_ACCEPT_RA("ipv6", "accept_ra"),
     IPV6_ACCEPT_DAD("ipv6", "accept_dad"),
     IPV6_PROXY_NDP("ipv6", "proxy_ndp"),
-    /// How the link-local address is made: 0 from the link address, 1 none, 2 stable-privacy, 3
-    /// random.
+    /// How the link-local address is generated: 0 from the link address, 1 none, 2 stable-privacy,
+    /// 3 random.
     IPV6_ADDR_GEN_MODE("ipv6", "addr_gen_mode");
 
     final String protocol;

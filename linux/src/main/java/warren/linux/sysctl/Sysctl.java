@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// One number of `/proc/sys/net`. Immutable. Read and write it on platform threads: the thread's
-/// namespace decides which number it is.
+/// One numeric setting under `/proc/sys/net`. Immutable. Read and write it on platform threads: the
+/// thread's namespace decides which value is accessed.
 public final class Sysctl {
     private static final Path ROOT = Path.of("/proc/sys/net");
 
@@ -60,8 +60,8 @@ public final class Sysctl {
         }
     }
 
-    /// With a link go its files, also while they are open: then read(2) says ENOENT, and the next
-    /// open(2) too, unless the link has come back.
+    /// Deleting a link removes its files, even open ones: read(2) then fails with ENOENT, and so
+    /// does the next open(2), unless the link was recreated.
     private int readTwice() throws IOException {
         try {
             return read();

@@ -11,13 +11,13 @@ import warren.linux.libc.FileCalls;
 import warren.linux.libc.Outcome;
 import warren.linux.libc.SocketCalls;
 
-/// A TUN interface that this process made. It exists as long as one of its descriptors is open.
+/// A TUN interface that this process created. It exists as long as one of its descriptors is open.
 /// This object is also the first of its queues, and usually the only one.
 ///
 /// Another program may rename the interface or even delete it. So its name is read from the
 /// descriptor each time, and after a deletion every call fails with `EBADFD`. MTU and state are
 /// read in the network namespace of the opening thread; the calls fail with `ENODEV` once the
-/// interface was moved into another. The owner closes it after the loops have ended.
+/// interface was moved into another. The owner closes it after the loops have stopped.
 public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     // <linux/if_tun.h>
     private static final long TUNSETIFF = 0x4004_54caL;
@@ -52,7 +52,7 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
         this(fd, fd, control, hasHeader, List.of());
     }
 
-    /// @param more queues beside this one
+    /// @param more additional queues
     private Tun(Fd fd, Fd writing, Fd control, boolean hasHeader, List<TunQueue> more) {
         super(fd, writing, hasHeader);
         this.control = control;
@@ -61,10 +61,10 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
         this.queues = List.copyOf(all);
     }
 
-    /// Makes a TUN interface in the calling thread's network namespace.
+    /// Creates a TUN interface in the calling thread's network namespace.
     ///
     /// @param name its name, or a pattern such as `wg%d` for the first free number
-    /// @throws ErrnoException `EBUSY` if an interface with that name exists, whoever made it;
+    /// @throws ErrnoException `EBUSY` if an interface with that name exists, whatever created it;
     ///     `EPERM` without CAP_NET_ADMIN
     public static Tun open(String name) throws ErrnoException {
         return open(name, 0);
@@ -88,7 +88,7 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     ///
     /// Every packet of a flow goes to the same queue, by a hash of its addresses and ports that is
     /// equal for both directions. By default, the kernel moves a flow to the queue to which its
-    /// answers are written. Then all packets of one peer would end up in one queue, and be
+    /// replies are written. Then all packets of one peer would end up in one queue, and be
     /// reordered on the way there. The kernel does not move flows for packets that come in by a
     /// detached queue. So each queue here has a second descriptor, detached, to write to.
     ///
@@ -144,8 +144,8 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
 
     /// Attaches another queue to the interface with that name and index.
     ///
-    /// @return false if the interface was moved away: then the kernel has made another interface
-    ///     with that name, which is gone again
+    /// @return false if the interface was moved away: then the kernel has created another interface
+    ///     with that name, which was deleted again
     private static boolean attachMore(
             List<Fd> opened, String name, int flags, int index, Fd control) throws ErrnoException {
         if (index == 0 || index(name, control) != index) {
@@ -219,10 +219,10 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
         return queues;
     }
 
-    /// Asks the kernel to hand over TCP segments unsplit, up to 64 KiB, and to leave checksums to
-    /// the reader. Needs [#hasHeader].
+    /// Asks the kernel to deliver unsegmented TCP packets of up to 64 KiB (TSO), and to leave
+    /// checksums to the reader. Needs [#hasHeader].
     ///
-    /// @return whether the kernel agrees
+    /// @return whether the kernel supports it
     public boolean offloadTcp() {
         return offload(TUN_F_CSUM | TUN_F_TSO4 | TUN_F_TSO6 | TUN_F_TSO_ECN);
     }

@@ -9,8 +9,8 @@ import warren.linux.libc.Outcome;
 import warren.linux.libc.SocketCalls;
 
 /// A TUN device without an interface. This object receives the packets written to the device, and
-/// supplies those read from it. So the packet loops can run without the right to make an interface.
-/// Every packet has a [VnetHeader]. Thread-safe: no state.
+/// supplies those read from it. So the packet loops can run without the privilege to create an
+/// interface. Every packet has a [VnetHeader]. Thread-safe: no state.
 public final class TunPipe implements AutoCloseable {
     /// An index that no interface has.
     private static final int INDEX = 0;
@@ -54,7 +54,7 @@ public final class TunPipe implements AutoCloseable {
         fd.close();
     }
 
-    /// Answers the questions about the interface, which the kernel would answer otherwise.
+    /// Emulates the interface queries that the kernel would otherwise handle.
     static final class PipeTun extends Tun {
         private final String name;
         private volatile int mtu;

@@ -37,7 +37,7 @@ public sealed class TunQueue implements AutoCloseable permits Tun {
     /// Reads one IP packet from the host. Returns its length, or 0 if there is none. Never blocks,
     /// allocates nothing.
     ///
-    /// @param buffer native memory; a packet (with its header) longer than `length` is cut
+    /// @param buffer native memory; a packet (with its header) longer than `length` is truncated
     /// @throws ErrnoException `EBADFD` if the interface was deleted
     public int read(MemorySegment buffer, long offset, int length) throws ErrnoException {
         int got = FileCalls.read(fd.number(), buffer, offset, length);

@@ -11,8 +11,8 @@ import warren.linux.libc.SocketCalls;
 import warren.linux.libc.Structs;
 
 /// The `mmsghdr`s of a batch, each with room for an address and control messages, and as many
-/// `iovec`s. They are connected once: the message of a slot has the `iovec` of the same number,
-/// until [#pieces] assigns others.
+/// `iovec`s. They are linked once: the message of a slot has the `iovec` of the same number, until
+/// [#pieces] assigns others.
 ///
 ///     mmsghdr[slot] -+-> sockaddr[slot]   32 bytes, holds either family
 ///                    +-> iovec[slot]      one piece of payload, or several in a row

@@ -26,7 +26,7 @@ public final class PacketTooBig {
     private PacketTooBig() {}
 
     /// @param sender any UDP socket of this host; the kernel ignores reports about unknown ports
-    /// @param high the first half of the address at the path's end
+    /// @param high the first half of the destination address
     /// @param low its second half
     public static void report(UdpSocket sender, long high, long low, int mtu)
             throws ErrnoException {

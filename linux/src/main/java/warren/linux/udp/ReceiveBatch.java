@@ -25,8 +25,8 @@ public final class ReceiveBatch {
     private int count;
 
     /// @param arena owned by the loop; must outlive this object
-    /// @param capacity the most messages one call receives
-    /// @param slotLength the longest message; a longer one is cut and [#truncated]
+    /// @param capacity the maximum number of messages per call
+    /// @param slotLength the longest message; a longer one is [#truncated]
     /// @param headRoom free bytes kept before each slot's payload
     public ReceiveBatch(Arena arena, int capacity, int slotLength, int headRoom) {
         this.headRoom = headRoom;
@@ -126,7 +126,7 @@ public final class ReceiveBatch {
         return packetInfo[checked(slot)] != PacketInfo.NONE;
     }
 
-    /// The local address to answer from, of the sender's family; 0 without [#hasLocal].
+    /// The local address to reply from, of the sender's family; 0 without [#hasLocal].
     public long localHigh(int slot) {
         return hasLocal(slot) ? PacketInfo.high(headers.controls(), packetInfo[slot]) : 0;
     }

@@ -17,7 +17,7 @@ public final class SendBatch {
     /// `UDP_MAX_SEGMENTS` of `include/linux/udp.h` before Linux 6.9, larger since.
     public static final int SEGMENTS_MAX = 64;
 
-    /// The most bytes of one message: the largest UDP payload over IPv4.
+    /// The maximum size of one message: the largest UDP payload over IPv4.
     public static final int BYTES_MAX = 65_507;
 
     private static final int WHOLE = -1;
@@ -46,7 +46,7 @@ public final class SendBatch {
     private boolean segmentationWorks = true;
 
     /// @param arena owned by the loop; must outlive this object
-    /// @param capacity the most messages it holds, and the most pieces
+    /// @param capacity the maximum number of messages, and of pieces
     public SendBatch(Arena arena, int capacity) {
         headers = new MessageHeaders(arena, capacity);
         bits = new int[capacity];
@@ -99,7 +99,7 @@ public final class SendBatch {
         return slot;
     }
 
-    /// Extends the message of the last slot with bytes from any place.
+    /// Extends the message of the last slot with another buffer.
     ///
     /// @param buffer native memory
     public void append(MemorySegment buffer, long offset, int length) {
@@ -141,7 +141,7 @@ public final class SendBatch {
     /// Sends from this local address of the destination's family, instead of the one that routing
     /// would choose. Call it after [#destination].
     ///
-    /// @param ifindex the interface to leave by as well; 0 leaves that to routing
+    /// @param ifindex the outgoing interface; 0 leaves that to routing
     public void source(int slot, long high, long low, int ifindex) {
         int family = bits[Objects.checkIndex(slot, count)];
         long at = headers.controlOffset(slot);
@@ -269,9 +269,8 @@ public final class SendBatch {
         return errno == Errno.EIO || errno == Errno.EINVAL || errno == Errno.EMSGSIZE;
     }
 
-    /// The errors of sending after the address has left the host or its interface, see `ip(7)`:
-    /// EINVAL for the address, the others for the interface and for routes that the pair no longer
-    /// has.
+    /// The send errors after the source address was removed from the host or its interface, see
+    /// `ip(7)`: EINVAL for the address, the others for the interface and for missing routes.
     private static boolean isStaleSource(int errno) {
         return switch (errno) {
             case Errno.EINVAL,

@@ -111,10 +111,10 @@ public final class UdpPort implements AutoCloseable {
         }
     }
 
-    /// Asks the kernel to join datagrams of one sender (`UDP_GRO`), which needs slots of 64 KiB in
-    /// the [ReceiveBatch].
+    /// Asks the kernel to coalesce datagrams of one sender (`UDP_GRO`), which needs slots of 64 KiB
+    /// in the [ReceiveBatch].
     ///
-    /// @return whether the kernel agrees, for every socket of this port
+    /// @return whether the kernel supports it, for every socket of this port
     public boolean receiveOffload() {
         return v4.receiveOffload() && (v6 == null || v6.receiveOffload());
     }

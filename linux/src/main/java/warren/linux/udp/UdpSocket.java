@@ -14,10 +14,10 @@ import warren.linux.libc.Structs;
 
 /// A non-blocking UDP socket of one family, bound to the wildcard address.
 ///
-/// Datagrams leave with DF clear and may be fragmented on the way, like those of the kernel's
+/// Datagrams leave with DF clear and may be fragmented in transit, like those of the kernel's
 /// WireGuard, unless [#keepWhole] says otherwise. Thread-safe, because its only state is the
-/// descriptor: one loop may receive while
-/// another sends, each with a batch of its own. The owner closes it after the loops have ended.
+/// descriptor: one loop may receive while another sends, each with a batch of its own. The owner
+/// closes it after the loops have stopped.
 public final class UdpSocket implements AutoCloseable {
     // <bits/in.h>
     private static final int IP_TTL = 2;
@@ -25,7 +25,7 @@ public final class UdpSocket implements AutoCloseable {
     private static final int IP_PMTUDISC_DONT = 0;
     private static final int IP_PMTUDISC_PROBE = 3;
 
-    /// Without DF, and whatever ICMP says of the path: anybody can send that.
+    /// Clears DF and ignores the path MTU learnt from ICMP, which can be spoofed.
     private static final int IP_PMTUDISC_OMIT = 5;
 
     private static final int IPV6_UNICAST_HOPS = 16;
@@ -149,9 +149,9 @@ public final class UdpSocket implements AutoCloseable {
         throw new ErrnoException("sendmmsg", -outcome);
     }
 
-    /// Asks the kernel to join datagrams of one sender, up to 64 KiB.
+    /// Asks the kernel to coalesce datagrams of one sender, up to 64 KiB.
     ///
-    /// @return whether the kernel agrees
+    /// @return whether the kernel supports it
     boolean receiveOffload() {
         int level = MessageHeaders.SOL_UDP;
         return SocketCalls.setsockopt(fd.number(), level, MessageHeaders.UDP_GRO, 1) >= 0;

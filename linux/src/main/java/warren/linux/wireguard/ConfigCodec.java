@@ -11,17 +11,17 @@ import warren.net.DeviceConfig;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 
-/// A change to a device as requests `WG_CMD_SET_DEVICE`. The attributes are described at the head
-/// of `include/uapi/linux/wireguard.h`.
+/// A change to a device as requests `WG_CMD_SET_DEVICE`. The attributes are described at the top of
+/// `include/uapi/linux/wireguard.h`.
 ///
 /// The list of peers is one attribute, of 65,535 bytes at most, so a large change takes several
-/// requests: the first has what concerns the device, and a peer that does not fit goes on in the
+/// requests: the first has the device attributes, and a peer that does not fit continues in the
 /// next with the rest of its allowed IPs.
 final class ConfigCodec {
-    /// For the peers of one request, by [#cost].
+    /// The size limit for the peers of one request, as estimated by [#cost].
     static final int MAX_BYTES = 60_000;
 
-    /// All that a peer can have but allowed IPs, rounded up from 120 bytes.
+    /// All attributes of a peer except allowed IPs, rounded up from 120 bytes.
     private static final int PEER_BYTES = 128;
 
     /// An IPv6 prefix: four headers, a family, 16 bytes of address and a length.
@@ -31,7 +31,7 @@ final class ConfigCodec {
 
     /// The payloads of the requests that make the change, in order.
     ///
-    /// @param change without single allowed IPs to remove, which older kernels do not know
+    /// @param change without removals of single allowed IPs, which older kernels do not support
     static List<PayloadWriter> encode(String interfaceName, DeviceConfig change) {
         List<PayloadWriter> requests = new ArrayList<>();
         for (DeviceConfig part : split(change)) {

@@ -12,12 +12,12 @@ import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 import warren.net.PublicKey;
 
-/// Takes single allowed IPs from peers also on kernels that can only replace all of them,
-/// which would cost the peer packets. An allowed IP belongs to whichever peer got it last:
-/// so a peer that lives for one request gets those to remove, and takes them along.
+/// Removes single allowed IPs even on kernels that can only replace the whole list, which would
+/// drop packets. An allowed IP belongs to the last peer it was assigned to, so the request assigns
+/// them to a temporary peer and then removes that peer.
 final class SingleRemovals {
-    /// The name of that peer. Nobody has the private key, nor any use for it.
-    private static final PublicKey TAKER =
+    /// The temporary peer's public key. No matching private key is known or needed.
+    private static final PublicKey TEMPORARY_PEER =
             new PublicKey("warren takes allowed ips by this".getBytes(StandardCharsets.US_ASCII));
 
     private SingleRemovals() {}
@@ -28,7 +28,7 @@ final class SingleRemovals {
 
     /// The same change without single removals.
     ///
-    /// @param now what the device has: only what a peer has is taken from it
+    /// @param now the device's state; a prefix is removed only if that peer owns it
     static DeviceConfig replace(DeviceConfig change, DeviceState now) {
         Set<IpPrefix> given = new HashSet<>();
         change.peers().forEach(peer -> given.addAll(peer.addAllowedIps()));
@@ -46,8 +46,8 @@ final class SingleRemovals {
                             : peer.changingAllowedIps(List.of(), peer.addAllowedIps()));
         }
         if (!taken.isEmpty()) {
-            peers.addFirst(PeerConfig.removal(TAKER));
-            peers.addFirst(PeerConfig.of(TAKER).changingAllowedIps(List.of(), taken));
+            peers.addFirst(PeerConfig.removal(TEMPORARY_PEER));
+            peers.addFirst(PeerConfig.of(TEMPORARY_PEER).changingAllowedIps(List.of(), taken));
         }
         return change.withPeers(peers);
     }

@@ -24,7 +24,7 @@ final class SocketAddress {
 
     private SocketAddress() {}
 
-    /// The peer's half of the endpoint: a source address is the kernel's own to find.
+    /// Encodes only the remote address: the kernel selects the source address.
     static byte[] encode(Endpoint endpoint) {
         boolean v4 = endpoint.address().isV4();
         ByteBuffer out = ByteBuffer.allocate(v4 ? LENGTH_V4 : LENGTH_V6);
@@ -40,7 +40,7 @@ final class SocketAddress {
         return out.array();
     }
 
-    /// Null where the attribute holds no address; where it is unsound, the reader says so.
+    /// Null if the attribute holds no address or is malformed; the reader reports the latter.
     static @Nullable Endpoint decode(AttributeReader attribute) {
         PayloadReader in = attribute.structure();
         int family = in.field16();

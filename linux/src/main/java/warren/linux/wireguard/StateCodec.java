@@ -24,8 +24,7 @@ import warren.net.PublicKey;
 
 /// Reads a device from the messages of a dump, `WG_CMD_GET_DEVICE`. The first message describes the
 /// device, and later ones may repeat that. A peer whose allowed IPs did not fit continues in the
-/// next message, which has its key and the rest of them. Not thread-safe: used for one dump and
-/// thrown away.
+/// next message, which has its key and the rest of them. Not thread-safe: used for one dump only.
 final class StateCodec {
     private @Nullable PrivateKey privateKey;
     private int listenPort;
@@ -44,7 +43,7 @@ final class StateCodec {
         private final List<IpPrefix> allowedIps = new ArrayList<>();
     }
 
-    /// Takes in the next message. One that is unsound says so itself, and the dump is of no use.
+    /// Reads the next message. If its reader then reports it as malformed, discard the dump.
     void read(PayloadReader message) {
         for (AttributeReader a = GenericFamily.attributes(message); a.next(); ) {
             switch (a.type()) {

@@ -28,9 +28,9 @@ public final class Wireguard implements AutoCloseable {
         this.family = family;
     }
 
-    /// In the calling thread's namespace.
+    /// Uses the calling thread's namespace.
     ///
-    /// @throws NetlinkException with `ENOENT` where the kernel has no WireGuard
+    /// @throws NetlinkException with `ENOENT` if the kernel has no WireGuard
     public static Wireguard open() throws IOException {
         NetlinkSocket socket = NetlinkSocket.open(NetlinkConstants.NETLINK_GENERIC);
         try {
@@ -41,15 +41,15 @@ public final class Wireguard implements AutoCloseable {
         }
     }
 
-    /// In another namespace, which it keeps alive until it is closed.
+    /// Uses another namespace, and keeps it alive until this object is closed.
     public static Wireguard open(NetworkNamespace namespace) throws IOException {
         return namespace.run(Wireguard::open);
     }
 
-    /// What a device has: all of it, from one moment.
+    /// A consistent snapshot of a device's state.
     ///
-    /// @throws NetlinkException with `ENODEV` where there is no such interface, and with
-    ///     `EOPNOTSUPP` where it is of another kind
+    /// @throws NetlinkException with `ENODEV` if there is no such interface, and with `EOPNOTSUPP`
+    ///     if it is of another kind
     public DeviceState get(String interfaceName) throws IOException {
         String operation = "wireguard show " + interfaceName;
         PayloadWriter query =
@@ -72,8 +72,7 @@ public final class Wireguard implements AutoCloseable {
         return state.state();
     }
 
-    /// Changes a device. Where the kernel refuses something, what stands before it is applied all
-    /// the same.
+    /// Changes a device. If the kernel rejects an attribute, those before it stay applied.
     public void set(String interfaceName, DeviceConfig change) throws IOException {
         DeviceConfig whole = change;
         if (SingleRemovals.has(change)) {

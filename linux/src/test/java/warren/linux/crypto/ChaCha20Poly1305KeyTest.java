@@ -42,7 +42,7 @@ final class ChaCha20Poly1305KeyTest {
     /// starts. The RFC's AEAD vectors have additional data, which WireGuard never has; the tag is
     /// compared with the JDK's.
     @Test
-    void theKeyStreamIsThatOfTheRfc() {
+    void keyStreamMatchesTheRfc() {
         String block1 =
                 "9f07e7be5551387a98ba977c732d080dcb0f29a048e3656912c6533e32ee7aed"
                         + "29b721769ce64e43d57133b074d839d531ed1f28510afb45ace10a1f4b794d6f";
@@ -106,7 +106,7 @@ final class ChaCha20Poly1305KeyTest {
     }
 
     @Test
-    void touchesNothingBesideItsRange() {
+    void touchesNothingOutsideItsRange() {
         try (var key = libcrypto.key(new byte[32])) {
             memory.fill((byte) 0x55);
             key.seal(memory, 16, 33, 1);
@@ -145,7 +145,7 @@ final class ChaCha20Poly1305KeyTest {
 
     @Test
     @Tag("allocation")
-    void sealingAndOpeningMakeNoGarbage() throws Exception {
+    void sealingAndOpeningDoNotAllocate() throws Exception {
         try (var key = libcrypto.key(new byte[32])) {
             double bytes =
                     Allocation.perRound(

@@ -25,7 +25,7 @@ import warren.linux.testing.Allocation;
 import warren.linux.testing.LeakCheck;
 
 /// Needs libIPSec_MB, which `./dev` installs as root: without it these tests fail as root, and are
-/// skipped otherwise. The library is for x86 alone.
+/// skipped otherwise. The library is x86-only.
 @ExtendWith(LeakCheck.class)
 @EnabledIfSystemProperty(named = "os.arch", matches = "amd64")
 final class CipherBurstTest {
@@ -52,7 +52,7 @@ final class CipherBurstTest {
 
     /// RFC 8439 appendix A.1, test vector 2, as in [ChaCha20Poly1305KeyTest].
     @Test
-    void theKeyStreamIsThatOfTheRfc() {
+    void keyStreamMatchesTheRfc() {
         String block1 =
                 "9f07e7be5551387a98ba977c732d080dcb0f29a048e3656912c6533e32ee7aed"
                         + "29b721769ce64e43d57133b074d839d531ed1f28510afb45ace10a1f4b794d6f";
@@ -135,7 +135,7 @@ final class CipherBurstTest {
     }
 
     @Test
-    void touchesNothingBesideItsRange() {
+    void touchesNothingOutsideItsRange() {
         try (var key = library.key(new byte[32])) {
             memory.fill((byte) 0x55);
             burst.begin(1);
@@ -192,7 +192,7 @@ final class CipherBurstTest {
 
     @Test
     @Tag("allocation")
-    void sealingAndOpeningMakeNoGarbage() throws Exception {
+    void sealingAndOpeningDoNotAllocate() throws Exception {
         try (var key = library.key(new byte[32])) {
             double bytes =
                     Allocation.perRound(

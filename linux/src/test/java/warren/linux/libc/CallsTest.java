@@ -26,7 +26,7 @@ import warren.linux.testing.LeakCheck;
 @ExtendWith(LeakCheck.class)
 final class CallsTest {
     @Test
-    void aFailedCallAnswersItsNegativeErrno() {
+    void failedCallReturnsNegativeErrno() {
         assertEquals(-Errno.ENOENT, FileCalls.open("/no/such/file", FileCalls.O_RDONLY, 0));
         assertEquals(-Errno.EBADF, FileCalls.close(-1));
         assertEquals(-Errno.ENODEV, SocketCalls.if_nametoindex("wionone"));
@@ -113,7 +113,7 @@ final class CallsTest {
     }
 
     @Test
-    void anErrorSaysWhatFailedOnWhatAndWhy() {
+    void errorNamesOperationTargetAndErrno() {
         var e =
                 assertThrows(
                         ErrnoException.class,
@@ -142,7 +142,7 @@ final class CallsTest {
     }
 
     @Test
-    void aThreadKnowsItsIdAmongTheProcessesTasks() {
+    void threadIdIsListedInProcTasks() {
         assertTrue(Files.exists(Path.of("/proc/self/task/" + ProcessCalls.gettid())));
     }
 

@@ -24,7 +24,7 @@ final class ConstantsTest {
                     Native.class,
                     Errno.class);
 
-    /// These classes outside the package have private constants, beside others of their own.
+    /// These classes outside the package have private constants, mixed with their own.
     private static final List<String> PRIVATE_HOLDERS =
             List.of(
                     "warren.linux.tun.Tun",
@@ -60,7 +60,7 @@ final class ConstantsTest {
     }
 
     @Test
-    void theCommittedNumbersAreThoseOfThisMachine(@TempDir Path directory) throws Exception {
+    void committedNumbersMatchThisMachine(@TempDir Path directory) throws Exception {
         var compiled = CompiledNumbers.compiled("constants", directory);
         if (compiled.isPresent()) {
             assertEquals(CompiledNumbers.committed("constants"), compiled.get());

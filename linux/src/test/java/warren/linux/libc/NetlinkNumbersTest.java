@@ -57,7 +57,7 @@ final class NetlinkNumbersTest {
     }
 
     @Test
-    void theCommittedNumbersAreThoseOfThisMachine(@TempDir Path directory) throws Exception {
+    void committedNumbersMatchThisMachine(@TempDir Path directory) throws Exception {
         var compiled = CompiledNumbers.compiled("netlink", directory);
         if (compiled.isPresent()) {
             assertEquals(CompiledNumbers.committed("netlink"), compiled.get());

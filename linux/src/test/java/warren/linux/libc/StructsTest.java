@@ -19,7 +19,7 @@ final class StructsTest {
     }
 
     @Test
-    void theCommittedNumbersAreThoseOfThisMachine(@TempDir Path directory) throws Exception {
+    void committedNumbersMatchThisMachine(@TempDir Path directory) throws Exception {
         var compiled = CompiledNumbers.compiled("structs", directory);
         if (compiled.isPresent()) {
             assertEquals(CompiledNumbers.committed("structs"), compiled.get());

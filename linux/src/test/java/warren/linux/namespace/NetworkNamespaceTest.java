@@ -51,7 +51,7 @@ class NetworkNamespaceTest {
     }
 
     @Test
-    void threadOfTheWorkEndsWithIt() throws IOException {
+    void workerThreadExitsAfterTheWork() throws IOException {
         try (var other = NetworkNamespace.createUnnamed()) {
             var thread = other.run(Thread::currentThread);
             assertFalse(thread.isAlive());
@@ -83,7 +83,7 @@ class NetworkNamespaceTest {
     }
 
     @Test
-    void theExceptionOfTheWorkIsThrownUnchanged() throws IOException {
+    void workExceptionPropagatesUnchanged() throws IOException {
         try (var other = NetworkNamespace.createUnnamed()) {
             var failure = new IOException("mine");
             var thrown =
@@ -106,7 +106,7 @@ class NetworkNamespaceTest {
     }
 
     @Test
-    void interruptIsKeptForAfterTheWork() throws IOException {
+    void interruptStatusIsPreserved() throws IOException {
         try (var other = NetworkNamespace.createUnnamed()) {
             Thread.currentThread().interrupt();
             assertEquals(1, other.run(() -> 1));
@@ -115,7 +115,7 @@ class NetworkNamespaceTest {
     }
 
     @Test
-    void namespaceIsMadeAtAPathAndRemoved() throws IOException {
+    void namespaceIsCreatedAtAPathAndRemoved() throws IOException {
         var path = directory.resolve("wnl-made");
         try (var made = NetworkNamespace.create(path)) {
             try (var again = NetworkNamespace.open(path)) {
@@ -163,8 +163,8 @@ class NetworkNamespaceTest {
         run("mkfifo", fifo.toString());
         assertReason(Reason.GONE, () -> NetworkNamespace.open(directory.resolve("none")));
         assertReason(Reason.GONE, () -> NetworkNamespace.open(file.resolve("below")));
-        var nobody = Path.of("/proc/" + Integer.MAX_VALUE + "/ns/net");
-        assertReason(Reason.GONE, () -> NetworkNamespace.open(nobody));
+        var missing = Path.of("/proc/" + Integer.MAX_VALUE + "/ns/net");
+        assertReason(Reason.GONE, () -> NetworkNamespace.open(missing));
         for (var path :
                 List.of(
                         file,

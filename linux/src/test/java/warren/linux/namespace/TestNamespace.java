@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A network namespace for one test, without a path, with its loopback up. `close` removes it, or
-/// at the latest the end of the JVM.
+/// at the latest the JVM's exit.
 public final class TestNamespace implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -32,7 +32,7 @@ class NftablesTest {
     }
 
     @Test
-    void aNamedCounterTellsItsPackets() throws IOException {
+    void namedCounterReportsItsPackets() throws IOException {
         try (var here = TestNamespace.create();
                 var nftables = here.namespace().run(Nftables::open)) {
             here.command(

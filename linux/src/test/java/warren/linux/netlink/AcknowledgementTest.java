@@ -21,7 +21,7 @@ class AcknowledgementTest {
     }
 
     @Test
-    void refusalHasErrnoAndTheKernelsWords() {
+    void errorHasErrnoAndExtendedAckText() {
         var text =
                 HexFormat.of()
                         .formatHex(
@@ -53,7 +53,7 @@ class AcknowledgementTest {
     }
 
     @Test
-    void permissionSaysWhatIsNeeded() {
+    void permissionErrorSaysWhatIsNeeded() {
         var ack = error(CAPPED, "ffffffff" + REQUEST);
         var thrown = assertThrows(NetlinkException.class, () -> ack.check("link add wg0"));
         assertEquals(

@@ -11,7 +11,7 @@ class NetlinkFuzzTest {
     void parseNeverThrows(byte[] datagram) {
         var batch = NetlinkMessage.parse(datagram);
         try {
-            new Answer("fuzz", 1, 7).accept(batch);
+            new Response("fuzz", 1, 7).accept(batch);
         } catch (NetlinkException _) {
             // The kernel's refusal, according to the bytes.
         }

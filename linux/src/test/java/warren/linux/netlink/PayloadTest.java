@@ -44,7 +44,7 @@ class PayloadTest {
     }
 
     @Test
-    void nestedAttributeCountsWhatIsInIt() {
+    void nestedAttributeLengthIncludesItsContent() {
         var out =
                 new PayloadWriter().nested(1, a -> a.u8(2, 7).nested(3, b -> b.u32(4, 9))).u8(5, 1);
         assertEquals(
@@ -57,7 +57,7 @@ class PayloadTest {
     }
 
     @Test
-    void attributeTooLongForItsLengthFieldIsOurBug() {
+    void oversizedAttributeThrows() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> new PayloadWriter().bytes(1, new byte[0x10000 - 4]));
@@ -140,7 +140,7 @@ class PayloadTest {
     }
 
     @Test
-    void randomTreesComeBack() {
+    void randomTreesRoundTrip() {
         long seed = Long.getLong("warren.seed", 1);
         var random = new Random(seed);
         for (int i = 0; i < 500; i++) {

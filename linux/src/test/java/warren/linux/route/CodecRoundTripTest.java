@@ -27,7 +27,7 @@ class CodecRoundTripTest {
     private final Random random = new Random(seed);
 
     @Test
-    void addressesComeBack() {
+    void addressesRoundTrip() {
         for (int i = 0; i < ROUNDS; i++) {
             var address = address(family());
             var remote = random.nextBoolean() ? null : other(address);
@@ -51,7 +51,7 @@ class CodecRoundTripTest {
     }
 
     @Test
-    void routesComeBack() {
+    void routesRoundTrip() {
         for (int i = 0; i < ROUNDS; i++) {
             var destination = prefix(family());
             var types = EnumSet.complementOf(EnumSet.of(Route.Type.OTHER));
@@ -74,7 +74,7 @@ class CodecRoundTripTest {
     }
 
     @Test
-    void neighboursComeBack() {
+    void neighboursRoundTrip() {
         for (int i = 0; i < ROUNDS; i++) {
             var states = EnumSet.complementOf(EnumSet.of(Neighbour.State.OTHER));
             same(
@@ -89,7 +89,7 @@ class CodecRoundTripTest {
     }
 
     @Test
-    void forwardingEntriesComeBack() {
+    void forwardingEntriesRoundTrip() {
         for (int i = 0; i < ROUNDS; i++) {
             same(
                     new FdbEntry(
@@ -129,7 +129,7 @@ class CodecRoundTripTest {
     // From strace of `ip link add wnl0 type veth peer name wnl1`. But ip neither terminates
     // IFLA_INFO_KIND with a zero nor marks the nested attributes as such.
     @Test
-    void vethIsWrittenAsTheKernelWantsIt() {
+    void vethEncodingMatchesIproute2() {
         var veth =
                 new NewLink.Veth(
                         "wnl0", LinkSettings.NONE, new NewLink.Peer("wnl1", null, null, null));
@@ -146,7 +146,7 @@ class CodecRoundTripTest {
     }
 
     @Test
-    void whatIsOnlyListedIsNeverWritten() {
+    void readOnlyValuesAreNeverEncoded() {
         var route = Route.to(IpPrefix.parse("10.0.0.0/8")).type(Route.Type.OTHER).build();
         var address = IpAddress.parse("10.0.0.1");
         var neighbour = new Neighbour(1, address, null, Neighbour.State.OTHER);
@@ -155,7 +155,7 @@ class CodecRoundTripTest {
     }
 
     @Test
-    void damagedAnswersOfTheKernelNeverThrow() throws IOException {
+    void corruptKernelResponsesNeverThrow() throws IOException {
         for (var dump : List.of("links", "addresses", "routes-ipv4", "routes-ipv6", "rules-ipv4")) {
             for (var whole : Dumps.datagrams(dump)) {
                 for (int cut = 0; cut < whole.length; cut++) {

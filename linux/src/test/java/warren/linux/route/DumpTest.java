@@ -15,9 +15,9 @@ import warren.linux.netlink.PayloadReader;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Answers of a kernel (6.18, x86-64), kept as hex in `dump/`, one message a line, with the port
-/// set to zero. Each test shows the `ip` commands that made the configuration, and the expected
-/// result.
+/// Netlink responses from a kernel (6.18, x86-64), kept as hex in `dump/`, one message a line, with
+/// the port set to zero. Each test shows the `ip` commands that created the configuration, and the
+/// expected result.
 class DumpTest {
     private static final MacAddress SEVEN = MacAddress.parse("02:00:00:00:00:07");
     private static final MacAddress EIGHT = MacAddress.parse("02:00:00:00:00:08");

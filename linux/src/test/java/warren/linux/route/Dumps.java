@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import warren.linux.netlink.NetlinkMessage;
 
-/// The kernel's answers kept in `dump/*.hex`.
+/// The kernel's responses kept in `dump/*.hex`.
 final class Dumps {
     private static final int NLMSG_DONE = 3;
 

@@ -46,7 +46,7 @@ class NetworkMonitorTest {
     }
 
     @Test
-    void tellsTheLifeOfALink() throws IOException {
+    void reportsTheLifecycleOfALink() throws IOException {
         try (var monitor = NetworkMonitor.open(here.namespace(), Set.of(Topic.LINKS))) {
             here.ip("link add wnl0 type bridge");
             here.ip("link set wnl0 mtu 1400");
@@ -72,7 +72,7 @@ class NetworkMonitorTest {
     }
 
     @Test
-    void announcesTheLinksThatAreThereAndThenTellsWhatChanges() throws IOException {
+    void announcesExistingLinksThenChanges() throws IOException {
         for (int i = 0; i < 40; i++) { // more than the kernel puts into one message
             here.ip("link add wnl" + i + " type bridge");
         }
@@ -142,7 +142,7 @@ class NetworkMonitorTest {
     }
 
     @Test
-    void tellsOfEveryTopic() throws IOException {
+    void reportsEveryTopic() throws IOException {
         here.ip("link add wnl0 type bridge");
         here.ip("link set wnl0 up");
         try (var monitor = NetworkMonitor.open(here.namespace(), EnumSet.allOf(Topic.class))) {
@@ -192,7 +192,7 @@ class NetworkMonitorTest {
     }
 
     @Test
-    void lostEventsAreAResyncAndTheMonitorGoesOn() throws IOException {
+    void lostEventsCauseAResyncAndMonitoringContinues() throws IOException {
         here.ip("link add wnl0 type bridge");
         var small = here.namespace().run(() -> NetworkMonitor.open(Set.of(Topic.LINKS), 1 << 15));
         try (small;

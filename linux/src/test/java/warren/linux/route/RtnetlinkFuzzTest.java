@@ -5,7 +5,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import warren.linux.netlink.NetlinkMessage;
 
 /// Any datagram from the kernel is decoded or refused, and a decoded object can be written again.
-/// The corpus consists of the kernel's own answers.
+/// The corpus consists of the kernel's own responses.
 class RtnetlinkFuzzTest {
     @FuzzTest
     void decodeNeverThrows(byte[] datagram) {

@@ -52,7 +52,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void linksAreThoseThatIpLists() throws IOException {
+    void linksMatchIproute2() throws IOException {
         here.ip("link add wnlbr0 type bridge");
         here.ip("link add wnlveth0 mtu 1400 type veth peer name wnlveth1");
         here.ip("link set wnlveth0 alias warren:one master wnlbr0 up");
@@ -194,7 +194,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void bridgeAndVxlanAreMadeAsIpSeesThem() throws IOException {
+    void bridgeAndVxlanMatchIproute2() throws IOException {
         var bridge = rtnetlink.linkAdd(new NewLink.Bridge("wnlbr", LinkSettings.NONE));
         var lo = rtnetlink.link("lo").index();
         rtnetlink.linkAdd(
@@ -224,7 +224,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void addressesAreThoseThatIpLists() throws IOException {
+    void addressesMatchIproute2() throws IOException {
         int link = vethUp("wnl0");
         var v4 = AssignedAddress.bare(link, IpAddress.parse("10.100.0.1"), 32);
         var v6 = AssignedAddress.bare(link, IpAddress.parse("fd00::1"), 128);
@@ -314,7 +314,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void routesAreThoseThatIpLists() throws IOException {
+    void routesMatchIproute2() throws IOException {
         int link = vethUp("wnl0");
         here.ip("addr add 192.0.2.1/24 dev wnl0");
         var source = IpAddress.parse("192.0.2.1");
@@ -381,7 +381,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void routesComeBackAsTheyWereWritten() throws IOException {
+    void routesRoundTrip() throws IOException {
         int link = vethUp("wnl0");
         here.ip("addr add 192.0.2.1/24 dev wnl0");
         here.ip("addr add 2001:db8::1/64 dev wnl0 nodad");
@@ -471,7 +471,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void refusalCarriesTheKernelsWords() {
+    void errorCarriesExtendedAckText() {
         var route =
                 Route.to(IpPrefix.parse("10.100.0.0/16"))
                         .via(IpAddress.parse("192.0.2.254"))
@@ -486,7 +486,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void rulesAreThoseThatIpAdds() throws IOException {
+    void rulesMatchIproute2() throws IOException {
         here.ip("rule add iif wnl0 from 10.100.0.0/16 lookup 70000 priority 100");
         here.ip("rule add not to 10.100.0.0/16 fwmark 0x51/0xff prohibit priority 101");
         here.ip("-6 rule add to fd00::/8 unreachable priority 102");
@@ -500,7 +500,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void neighboursComeAndGo() throws IOException {
+    void neighboursAreAddedAndDeleted() throws IOException {
         int link = vethUp("wnl0");
         var v4 = Neighbour.permanent(link, IpAddress.parse("10.100.0.2"), MAC);
         var v6 = Neighbour.permanent(link, IpAddress.parse("fd00::2"), MAC);
@@ -520,7 +520,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void aVxlanDeviceIsToldWhereItsFramesGo() throws IOException {
+    void vxlanFdbEntriesAreConfigured() throws IOException {
         int device =
                 rtnetlink
                         .linkAdd(new NewLink.Vxlan("wnlvx", LinkSettings.NONE, 7, 4789, null, 0))
@@ -539,7 +539,7 @@ class RtnetlinkTest {
     }
 
     @Test
-    void longListsAreWholeAlsoWhileTheyChange() throws Exception {
+    void longDumpsAreCompleteDuringChanges() throws Exception {
         int link = vethUp("wnl0");
         for (int i = 0; i < 3000; i++) {
             rtnetlink.routeAdd(route(link, i));

@@ -104,9 +104,9 @@ class SysctlTest {
         }
     }
 
-    /// The link may go between any two system calls.
+    /// The link may be deleted between any two system calls.
     @Test
-    void aLinkThatGoesMeanwhileHasNoSetting() throws IOException {
+    void concurrentlyDeletedLinkHasNoSetting() throws IOException {
         try (var here = TestNamespace.create()) {
             var setting = Sysctl.of(LinkSetting.IPV4_FORWARDING, "wnl0");
             var changes =

@@ -13,13 +13,13 @@ public final class Allocation {
 
     private Allocation() {}
 
-    /// The bytes that the JDK itself allocates in a native call that captures `errno`, until the
-    /// optimising compiler removes them. About one compilation in ten fails to.
+    /// The bytes that the JDK itself allocates in a native call that captures `errno`, until C2
+    /// removes them. About one compilation in ten fails to.
     public static final int PER_CAPTURED_ERRNO = 40;
 
-    /// Heap bytes per round of `step` in the steady state. Returns the least of many batches,
-    /// because the optimising compiler removes allocations only after a while. Stops at the first
-    /// batch below one byte a round.
+    /// Heap bytes per round of `step` in the steady state. Returns the minimum of many batches,
+    /// because C2 removes allocations only after a while. Stops at the first batch below one byte a
+    /// round.
     public static double perRound(int rounds, PrivateNetwork.Step step) throws Exception {
         double least = Double.MAX_VALUE;
         for (int batch = 0; batch < BATCHES && least >= 1; batch++) {

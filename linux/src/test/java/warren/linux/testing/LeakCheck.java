@@ -24,11 +24,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// devices, namespaces); files and jars come and go with class loading. Threads of the test engine
 /// and the JVM are there before and after.
 public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
     private static final ExtensionContext.Namespace STORE =
             ExtensionContext.Namespace.create(LeakCheck.class);
 
-    private static final List<String> THEIRS =
+    private static final List<String> FOREIGN_THREADS =
             List.of(
                     "process reaper",
                     "Cleaner",
@@ -58,16 +58,16 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
         awaitNoMoreThan(before.descriptors(), LeakCheck::descriptors, "descriptors");
     }
 
-    /// With its first socket, `sun.nio.ch` makes another one for closing sockets, and keeps it.
+    /// With its first socket, `sun.nio.ch` creates another one for closing sockets, and keeps it.
     private static void openTheSocketThatTheJdkKeeps() throws IOException {
         DatagramChannel.open().close();
     }
 
-    /// Gives threads that were told to end a moment to do so.
+    /// Gives threads that were told to stop a moment to do so.
     private static void awaitNoMoreThan(
             Map<String, Long> before, Supplier<Map<String, Long>> now, String what)
             throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Map<String, Long> more = more(before, now.get());
         while (!more.isEmpty() && deadline - System.nanoTime() > 0) {
             TimeUnit.MILLISECONDS.sleep(10);
@@ -99,7 +99,7 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
 
     /// Whether the thread is neither the JVM's own nor one that the JDK starts once and keeps.
     private static boolean isOurs(String thread) {
-        return THEIRS.stream().noneMatch(thread::contains);
+        return FOREIGN_THREADS.stream().noneMatch(thread::contains);
     }
 
     private static Map<String, Long> descriptors() {

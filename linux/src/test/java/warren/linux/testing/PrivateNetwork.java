@@ -13,12 +13,12 @@ import java.util.concurrent.TimeoutException;
 import warren.linux.libc.Outcome;
 import warren.linux.libc.ProcessCalls;
 
-/// A network namespace without a name. One platform thread lives in it. When that thread ends (and
+/// A network namespace without a name. One platform thread runs in it. When that thread exits (and
 /// the last socket is closed), the kernel removes the namespace with all its interfaces. So a test
 /// that dies leaks nothing.
 ///
-/// Sockets, TUN devices and processes that [#call] makes belong to the namespace, wherever they are
-/// used later. The loopback interface is up.
+/// Sockets, TUN devices and processes that [#call] creates belong to the namespace, wherever they
+/// are used later. The loopback interface is up.
 public final class PrivateNetwork implements AutoCloseable {
     private static final long DEADLINE_SECONDS = 60;
 
@@ -124,7 +124,7 @@ public final class PrivateNetwork implements AutoCloseable {
         return execute(("ip " + arguments).split(" ", -1));
     }
 
-    /// Ends the thread. Interrupts a task that still runs in it, which must then end.
+    /// Stops the thread. Interrupts a task that still runs in it, which must then return.
     @Override
     public void close() {
         thread.shutdownNow();

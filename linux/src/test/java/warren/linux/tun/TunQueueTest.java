@@ -61,7 +61,7 @@ final class TunQueueTest {
     }
 
     @Test
-    void aFlowStaysInItsQueueWhereverItsAnswersAreWritten() throws Exception {
+    void flowStaysInItsQueueWhereverRepliesAreWritten() throws Exception {
         try (Tun tun = network.call(() -> Tun.openQueues("wiotun", false, QUEUES))) {
             bringUp();
             Map<Integer, Set<Integer>> queuesByFlow = new TreeMap<>();
@@ -87,7 +87,7 @@ final class TunQueueTest {
     }
 
     @Test
-    void theInterfaceIsMadeByPatternAndGoesWithItsQueues() throws Exception {
+    void interfaceIsNamedByPatternAndDeletedWithItsQueues() throws Exception {
         try (Tun tun = network.call(() -> Tun.openQueues("wio%d", true, QUEUES))) {
             assertEquals("wio0", tun.name());
             assertEquals(QUEUES, tun.queues().size());
@@ -99,7 +99,7 @@ final class TunQueueTest {
     }
 
     @Test
-    void aDeletedInterfaceEndsEveryQueue() throws Exception {
+    void deletedInterfaceInvalidatesEveryQueue() throws Exception {
         try (Tun tun = network.call(() -> Tun.openQueues("wiotun", false, QUEUES))) {
             tun.setUp(true);
             network.ip("link del wiotun");
@@ -164,7 +164,7 @@ final class TunQueueTest {
                 if (got == HEADERS + Integer.BYTES && buffer.get(JAVA_BYTE, 9) == 17) {
                     int flow = Integer.reverseBytes(buffer.get(JAVA_INT_UNALIGNED, HEADERS));
                     queuesByFlow.computeIfAbsent(flow, _ -> new TreeSet<>()).add(i);
-                    turnRound();
+                    swapEnds();
                     assertTrue(answering.write(buffer, 0, got));
                     taken++;
                 }
@@ -174,7 +174,7 @@ final class TunQueueTest {
     }
 
     /// Swaps addresses and ports; the checksums do not change.
-    private void turnRound() {
+    private void swapEnds() {
         swap(12, 16, 4);
         swap(20, 22, 2);
     }

@@ -62,7 +62,7 @@ final class TunTest {
     }
 
     @Test
-    void refusesAnInterfaceThatExistsWhateverItIs() throws Exception {
+    void refusesAnExistingInterfaceOfAnyKind() throws Exception {
         network.ip("link add wioveth type veth peer name wiopeer");
         network.ip("tuntap add wiotun mode tun");
         network.run(
@@ -157,7 +157,7 @@ final class TunTest {
     }
 
     @Test
-    void aDeletedInterfaceEndsTheDescriptor() throws Exception {
+    void deletedInterfaceInvalidatesTheDescriptor() throws Exception {
         try (Tun tun = network.call(() -> Tun.open("wiotun"))) {
             tun.setUp(true);
             var poll = new Poll(arena, 1);
@@ -181,10 +181,10 @@ final class TunTest {
 
     @Test
     @Tag("allocation")
-    void readingAndWritingMakeNoGarbage() throws Exception {
+    void readingAndWritingDoNotAllocate() throws Exception {
         try (Tun tun = network.call(() -> Tun.open("wiotun"))) {
             bringUp();
-            // An echo request to the host itself: its answer comes back through the interface.
+            // An echo request to the host itself: its reply comes back through the interface.
             byte[] ping =
                     HexFormat.of()
                             .parseHex(

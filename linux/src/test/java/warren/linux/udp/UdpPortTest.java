@@ -131,7 +131,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void anAnswerLeavesFromTheAddressThatWasAsked() throws Exception {
+    void replyIsSentFromTheRequestedAddress() throws Exception {
         int slot = addV4("from the second address", LOCALHOST);
         out.source(slot, 0, SECOND_V4, 1);
         assertTrue(a.v4().send(out));
@@ -149,9 +149,9 @@ final class UdpPortTest {
     }
 
     @Test
-    void aMessageIsSentWithoutASourceThatLeftTheHost() throws Exception {
+    void staleSourceAddressIsOmitted() throws Exception {
         int stale = addV4("one", LOCALHOST);
-        out.source(stale, 0, 0x0a09_0063L, 1); // nobody has 10.9.0.99
+        out.source(stale, 0, 0x0a09_0063L, 1); // 10.9.0.99 is not assigned
         int interfaceless = addV4("two", LOCALHOST);
         out.source(interfaceless, 0, SECOND_V4, 4711);
         int good = addV4("three", LOCALHOST);
@@ -206,7 +206,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void aMessageLongerThanItsSlotIsCutAndSaysSo() throws Exception {
+    void oversizedMessageIsTruncatedAndFlagged() throws Exception {
         int slot = out.add(payload, 0, 3000);
         out.destination(slot, 32, 0, LOCALHOST, b.port());
         addV4("short", LOCALHOST);
@@ -271,7 +271,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void aClosedPortIsOurMistake() {
+    void usingAClosedPortThrows() {
         a.close();
         addV4("late", LOCALHOST);
         assertThrows(IllegalStateException.class, () -> a.v4().send(out));
@@ -290,7 +290,7 @@ final class UdpPortTest {
 
     @Test
     @Tag("allocation")
-    void sendingAndReceivingMakeNoGarbage() throws Exception {
+    void sendingAndReceivingDoNotAllocate() throws Exception {
         var poll = new Poll(arena, 1);
         poll.add(b.v4().fd(), Poll.READ);
         double bytes =
@@ -327,7 +327,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void oneMessageLeavesAsManyDatagrams() throws Exception {
+    void oneMessageIsSegmentedIntoDatagrams() throws Exception {
         assertTrue(a.canSegment());
         int slot = addV4("onetwoend", LOCALHOST);
         out.source(slot, 0, SECOND_V4, 0);
@@ -341,11 +341,11 @@ final class UdpPortTest {
     }
 
     @Test
-    void aMessageMayLieInPieces() throws Exception {
+    void messageMayBeNonContiguous() throws Exception {
         assertTrue(b.receiveOffload());
         int slot = addV4("woen", LOCALHOST);
         append("onet", 192);
-        append("twoe", 196); // directly behind the last piece, so it needs none of its own
+        append("twoe", 196); // directly after the last piece, so it needs none of its own
         append("nd", 0);
         out.segment(slot, 4);
         assertEquals(out.capacity() - 3, out.room());
@@ -359,7 +359,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void piecesThatTheKernelCannotSplitLeaveDatagramByDatagram() throws Exception {
+    void piecesAreSentSinglyIfGsoFails() throws Exception {
         network.ip("link set lo mtu 1280");
         for (int i = 0; i < 5; i++) {
             payload.asSlice(i * 10_000L, 3_000).fill((byte) i);
@@ -386,7 +386,7 @@ final class UdpPortTest {
     }
 
     @Test
-    void datagramsArriveJoinedIfRequested() throws Exception {
+    void datagramsAreCoalescedIfRequested() throws Exception {
         assertTrue(b.receiveOffload());
         int slot = addV4("onetwoend", LOCALHOST);
         out.segment(slot, 4);
@@ -403,17 +403,17 @@ final class UdpPortTest {
     }
 
     @Test
-    void messagesThatCannotBeSplitLeaveDatagramByDatagramInOrder() throws Exception {
+    void gsoFallbackKeepsTheOrder() throws Exception {
         network.ip("link set lo mtu 1280");
         int slot = out.add(payload, 0, 3_500);
         out.destination(slot, 32, 0, LOCALHOST, b.port());
-        out.source(slot, 0, 0x0a09_0063L, 0); // and nobody has 10.9.0.99
+        out.source(slot, 0, 0x0a09_0063L, 0); // 10.9.0.99 is not assigned either
         out.segment(slot, 1_500); // more than fits the path
         addV4("after", LOCALHOST);
         assertTrue(a.v4().send(out));
         assertEquals(0, out.error(slot));
         assertTrue(out.sourceGone(slot));
-        assertTrue(out.segmentationWorks()); // other paths may be wider
+        assertTrue(out.segmentationWorks()); // other paths may have a larger MTU
         int[] lengths = new int[4];
         for (int got = 0; got < 4; ) {
             int more = await(b.v4());

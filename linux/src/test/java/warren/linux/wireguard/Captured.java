@@ -11,7 +11,7 @@ import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.PayloadReader;
 import warren.net.DeviceState;
 
-/// What a kernel (6.1, x86-64) and `wg` said to each other, kept in `dump/*.hex`, one message a
+/// Messages captured between a kernel (6.1, x86-64) and `wg`, kept in `dump/*.hex`, one message a
 /// line. The messages of the kernel have their port zeroed.
 final class Captured {
     private static final int NLMSG_DONE = 3;
@@ -38,7 +38,7 @@ final class Captured {
                 .toList();
     }
 
-    /// The device that sound messages describe.
+    /// The device that well-formed messages describe.
     static DeviceState decode(List<PayloadReader> messages) {
         StateCodec codec = new StateCodec();
         for (PayloadReader message : messages) {

@@ -83,9 +83,9 @@ class ConfigCodecTest {
         assertEquals(peers, arrive(change).stream().map(ConfigCodecTest::asConfig).toList());
     }
 
-    /// More than one request holds, between two small ones.
+    /// A peer too large for one request, between two small ones.
     @Test
-    void aPeerOfManyAllowedIpsGoesOnAndKeepsThemAll() {
+    void peerWithManyAllowedIpsSpansRequests() {
         List<PeerConfig> peers =
                 List.of(
                         peer(1, prefixes(1, 1)),

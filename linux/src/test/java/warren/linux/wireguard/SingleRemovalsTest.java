@@ -26,24 +26,25 @@ class SingleRemovalsTest {
     }
 
     @Test
-    void whatAPeerHasIsTakenByOneThatGoes() {
+    void prefixIsRemovedThroughATemporaryPeer() {
         List<PeerConfig> peers = replace(removal(ALPHA, ONE));
         assertEquals(3, peers.size());
-        PeerConfig taker = peers.getFirst();
-        assertEquals(List.of(ONE), taker.addAllowedIps());
-        assertEquals(PeerConfig.removal(taker.publicKey()), peers.get(1));
+        PeerConfig temporaryPeer = peers.getFirst();
+        assertEquals(List.of(ONE), temporaryPeer.addAllowedIps());
+        assertEquals(PeerConfig.removal(temporaryPeer.publicKey()), peers.get(1));
         assertEquals(PeerConfig.of(ALPHA), peers.getLast());
     }
 
     @Test
-    void whatAnotherPeerHasIsLeftToIt() {
+    void prefixOfAnotherPeerIsKept() {
         assertEquals(List.of(PeerConfig.of(ALPHA)), replace(removal(ALPHA, TWO)));
     }
 
     @Test
-    void whatMovesToAnotherPeerMovesWithoutAGap() {
-        PeerConfig gain = PeerConfig.of(BETA).changingAllowedIps(List.of(), List.of(ONE));
-        assertEquals(List.of(PeerConfig.of(ALPHA), gain), replace(removal(ALPHA, ONE), gain));
+    void prefixMovesBetweenPeersWithoutAGap() {
+        PeerConfig addition = PeerConfig.of(BETA).changingAllowedIps(List.of(), List.of(ONE));
+        assertEquals(
+                List.of(PeerConfig.of(ALPHA), addition), replace(removal(ALPHA, ONE), addition));
     }
 
     private static PeerConfig removal(PublicKey peer, IpPrefix removed) {

@@ -17,7 +17,7 @@ import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// Dumps of a kernel, beside what `wg` was told to configure.
+/// Dumps of a kernel, compared with the `wg` commands that configured it.
 class StateCodecTest {
     private static final PublicKey NINE = new PublicKey(Captured.key(9));
     private static final PublicKey ELEVEN = new PublicKey(Captured.key(11));
@@ -53,7 +53,7 @@ class StateCodecTest {
     // wg set wg1 peer 09… persistent-keepalive 5 allowed-ips 10.101.0.0/24,…,10.101.199.0/24
     //   peer 0b… allowed-ips 10.102.0.0/16
     @Test
-    void aPeerGoesOnInTheNextMessage() {
+    void peerContinuesInTheNextMessage() {
         List<PayloadReader> messages = Captured.payloads("continued");
         assertEquals(2, messages.size());
         List<IpPrefix> all =

@@ -9,7 +9,7 @@ import warren.net.PeerConfig;
 import warren.net.PeerState;
 
 /// Whatever arrives as part of a dump is decoded or refused, and what is decoded can be configured.
-/// The corpus is a kernel's own answers.
+/// The corpus is real kernel responses.
 class WireguardFuzzTest {
     @FuzzTest
     void decodeNeverThrows(byte[] datagram) {

@@ -10,30 +10,30 @@ import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Test;
 import warren.linux.errno.Errno;
 
-class AnswerTest {
+class ResponseTest {
     private static final int NEWLINK = 16;
     private static final int MULTI = NetlinkConstants.NLM_F_MULTI;
     private static final int INTERRUPTED = NetlinkConstants.NLM_F_DUMP_INTR;
     private static final byte[] OK = new byte[4];
 
-    private final Answer answer = new Answer("link show", 5, 7);
+    private final Response response = new Response("link show", 5, 7);
 
     @Test
     void dumpIsCompleteAtItsEndAndNotBefore() throws NetlinkException {
-        assertFalse(answer.accept(batch(message(NEWLINK, MULTI), message(NEWLINK, MULTI))));
-        assertFalse(answer.accept(batch(message(NEWLINK, MULTI))));
-        assertTrue(answer.accept(batch(done(MULTI))));
-        assertEquals(3, answer.messages().size());
-        assertFalse(answer.interrupted());
+        assertFalse(response.accept(batch(message(NEWLINK, MULTI), message(NEWLINK, MULTI))));
+        assertFalse(response.accept(batch(message(NEWLINK, MULTI))));
+        assertTrue(response.accept(batch(done(MULTI))));
+        assertEquals(3, response.messages().size());
+        assertFalse(response.interrupted());
     }
 
     @Test
     void interruptionIsSeenWhereverItIsMarked() throws NetlinkException {
-        answer.accept(batch(message(NEWLINK, MULTI | INTERRUPTED)));
-        answer.accept(batch(done(MULTI)));
-        assertTrue(answer.interrupted());
+        response.accept(batch(message(NEWLINK, MULTI | INTERRUPTED)));
+        response.accept(batch(done(MULTI)));
+        assertTrue(response.interrupted());
 
-        var atTheEnd = new Answer("link show", 5, 7);
+        var atTheEnd = new Response("link show", 5, 7);
         atTheEnd.accept(batch(done(MULTI | INTERRUPTED)));
         assertTrue(atTheEnd.interrupted());
     }
@@ -41,16 +41,17 @@ class AnswerTest {
     @Test
     void messagesForOthersAreIgnored() throws NetlinkException {
         int done = NetlinkConstants.NLMSG_DONE;
-        assertFalse(answer.accept(batch(NetlinkMessage.encode(done, 0, 4, 7, OK))));
-        assertFalse(answer.accept(batch(NetlinkMessage.encode(done, 0, 5, 8, OK))));
-        assertFalse(answer.accept(batch(NetlinkMessage.encode(NEWLINK, 0, 0, 0, OK))));
-        assertEquals(0, answer.messages().size());
+        assertFalse(response.accept(batch(NetlinkMessage.encode(done, 0, 4, 7, OK))));
+        assertFalse(response.accept(batch(NetlinkMessage.encode(done, 0, 5, 8, OK))));
+        assertFalse(response.accept(batch(NetlinkMessage.encode(NEWLINK, 0, 0, 0, OK))));
+        assertEquals(0, response.messages().size());
     }
 
     @Test
     void malformedDatagramIsReportedOnceTheSocketIsEmpty() throws NetlinkException {
-        assertFalse(answer.accept(batch(message(NEWLINK, MULTI), new byte[3])));
-        var thrown = assertThrows(NetlinkException.class, () -> answer.accept(batch(done(MULTI))));
+        assertFalse(response.accept(batch(message(NEWLINK, MULTI), new byte[3])));
+        var thrown =
+                assertThrows(NetlinkException.class, () -> response.accept(batch(done(MULTI))));
         assertEquals(Errno.EPROTO, thrown.errno());
     }
 
@@ -59,7 +60,7 @@ class AnswerTest {
         var overrun = batch(message(NetlinkConstants.NLMSG_OVERRUN, 0));
         assertEquals(
                 Errno.ENOBUFS,
-                assertThrows(NetlinkException.class, () -> answer.accept(overrun)).errno());
+                assertThrows(NetlinkException.class, () -> response.accept(overrun)).errno());
         var failed =
                 batch(
                         NetlinkMessage.encode(
@@ -70,7 +71,7 @@ class AnswerTest {
                                 new byte[] {-22, -1, -1, -1}));
         assertEquals(
                 Errno.EINVAL,
-                assertThrows(NetlinkException.class, () -> answer.accept(failed)).errno());
+                assertThrows(NetlinkException.class, () -> response.accept(failed)).errno());
     }
 
     private static byte[] message(int type, int flags) {

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 
-/// The answer to one request while it arrives: its messages up to the acknowledgement or the end of
-/// the dump. Messages with another sequence number or port belong to other requests and are
-/// ignored. Confined to the call that sent the request.
-final class Answer {
+/// Collects the response to one request: its messages up to the acknowledgement or the end of the
+/// dump. Messages with another sequence number or port belong to other requests and are ignored.
+/// Confined to the call that sent the request.
+final class Response {
     private final String operation;
     private final int sequence;
     private final int port;
@@ -17,16 +17,16 @@ final class Answer {
     private boolean interrupted;
     private @Nullable Malformed malformed;
 
-    Answer(String operation, int sequence, int port) {
+    Response(String operation, int sequence, int port) {
         this.operation = operation;
         this.sequence = sequence;
         this.port = port;
     }
 
-    /// Adds received messages; true once the answer is complete. A malformed datagram does not end
-    /// the answer, because the rest must be read from the socket all the same.
+    /// Adds received messages; true once the response is complete. A malformed datagram does not
+    /// end the response, because the rest must be read from the socket anyway.
     ///
-    /// @throws NetlinkException if the kernel refused, or if the complete answer is malformed
+    /// @throws NetlinkException if the kernel refused, or if the complete response is malformed
     boolean accept(NetlinkMessage.Batch batch) throws NetlinkException {
         malformed = malformed == null ? batch.malformed() : malformed;
         for (var message : batch.messages()) {
@@ -54,7 +54,7 @@ final class Answer {
             }
             case NetlinkConstants.NLMSG_ERROR, NetlinkConstants.NLMSG_DONE -> {
                 Acknowledgement.of(message).check(operation);
-                requireSound();
+                requireWellFormed();
                 return true;
             }
             case NetlinkConstants.NLMSG_OVERRUN ->
@@ -66,7 +66,7 @@ final class Answer {
         }
     }
 
-    private void requireSound() throws NetlinkException {
+    private void requireWellFormed() throws NetlinkException {
         if (malformed != null) {
             throw new NetlinkException(operation, Errno.EPROTO, "answer is " + malformed);
         }
