@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.wireguard;
 
-/// ChaCha20-Poly1305 (RFC 8439) for transport data: the port that AEAD backends implement. The
+/// ChaCha20-Poly1305 (RFC 8439) for transport data: the interface that AEAD backends implement. The
 /// nonce is 32 zero bits and the 64-bit little-endian counter; there is no additional data
-/// (whitepaper section 5.4.6). Thread-safe: any thread may make keys.
+/// (whitepaper section 5.4.6). Thread-safe: any thread may create keys.
 public interface Aead {
     /// Bytes of the Poly1305 tag.
     int TAG_LENGTH = 16;
@@ -17,12 +17,12 @@ public interface Aead {
     /// One direction of a session. Not thread-safe: the session serialises all calls, [#close()]
     /// included.
     interface Key extends AutoCloseable {
-        /// Encrypts packets `from` to `to` (exclusive) in place and writes each tag behind its
+        /// Encrypts packets `from` to `to` (exclusive) in place and writes each tag after its
         /// ciphertext; each length grows by [#TAG_LENGTH].
         void seal(PacketBatch batch, int from, int to);
 
         /// Checks and decrypts packets `from` to `to` (exclusive) in place. Each length shrinks by
-        /// [#TAG_LENGTH], and `authentic` says whether the tag was right. The content of a packet
+        /// [#TAG_LENGTH], and `authentic` says whether the tag was valid. The content of a packet
         /// that was not authentic is undefined. Packets shorter than a tag are not authentic.
         void open(PacketBatch batch, int from, int to);
 

@@ -67,7 +67,7 @@ public final class AllowedIps<P> {
         };
     }
 
-    /// Gives `prefix` to `peer`.
+    /// Assigns `prefix` to `peer`.
     ///
     /// @return the peer that lost the prefix; null if none did
     public @Nullable P insert(IpPrefix prefix, P peer) {
@@ -91,7 +91,7 @@ public final class AllowedIps<P> {
         }
     }
 
-    /// Takes `prefix` from `peer`.
+    /// Removes `prefix` from `peer`.
     ///
     /// @return false if `peer` does not have the prefix; nothing changes then
     public boolean remove(IpPrefix prefix, P peer) {
@@ -105,7 +105,7 @@ public final class AllowedIps<P> {
         }
     }
 
-    /// Takes all prefixes from `peer`.
+    /// Removes all prefixes from `peer`.
     public void removeAll(P peer) {
         synchronized (lock) {
             TreeSet<IpPrefix> prefixes = prefixesOf.remove(peer);

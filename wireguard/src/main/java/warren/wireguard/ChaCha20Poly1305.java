@@ -93,7 +93,7 @@ public final class ChaCha20Poly1305 {
             cipher.init(mode, secret, new IvParameterSpec(nonce));
             cipher.updateAAD(additional);
             return cipher.doFinal(input);
-        } catch (AEADBadTagException _) { // a stranger sent it: return a value, do not throw
+        } catch (AEADBadTagException _) { // untrusted input: return a value, do not throw
             return null;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("ChaCha20-Poly1305 with a 32-byte key", e);

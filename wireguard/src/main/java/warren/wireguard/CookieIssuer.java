@@ -4,7 +4,7 @@ package warren.wireguard;
 import java.util.Arrays;
 import warren.net.Endpoint;
 
-/// Makes and checks cookies. Under load, a sender must echo a cookie, which it gets only if it
+/// Issues and checks cookies. Under load, a sender must echo a cookie, which it gets only if it
 /// receives at the address it claims. Whitepaper sections 5.3 and 5.4.7. Guarded by itself.
 final class CookieIssuer {
     private final RandomSource random;

@@ -15,15 +15,15 @@ public final class CookieKeys {
 
     private CookieKeys() {}
 
-    /// The key of mac1 on messages to the owner of `receiver`. We do not answer a stranger who does
-    /// not know our public key.
+    /// The key of mac1 on messages to the owner of `receiver`. We do not respond to a sender that
+    /// does not know our public key.
     public static byte[] mac1Key(PublicKey receiver) {
         return labelled(LABEL_MAC1, receiver);
     }
 
-    /// The key that encrypts cookies made by the owner of `maker`.
-    static byte[] cookieKey(PublicKey maker) {
-        return labelled(LABEL_COOKIE, maker);
+    /// The key that encrypts cookies issued by the owner of `issuer`.
+    static byte[] cookieKey(PublicKey issuer) {
+        return labelled(LABEL_COOKIE, issuer);
     }
 
     /// The MAC of `message[0, length)` into a new array.

@@ -18,7 +18,7 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
 /// One WireGuard interface without its TUN device and socket: peers, keys, routes, sessions,
-/// timers. Thread-safe. `now` is nanoseconds of any steady clock, the same one in every call.
+/// timers. Thread-safe. `now` is nanoseconds of any monotonic clock, the same one in every call.
 ///
 /// Locks, outermost first; none is taken while a later one is held:
 ///
@@ -81,9 +81,9 @@ public final class Device {
 
     // --- configuration, any control thread
 
-    /// Sets the test for addresses that are reached through the tunnel itself: no endpoint may have
-    /// such an address. Called when a peer's address changes, on any thread; by default no address
-    /// is inside.
+    /// Sets the predicate for addresses that are reached through the tunnel itself: no endpoint may
+    /// have such an address. Called when a peer's address changes, on any thread; by default no
+    /// address is inside.
     public void avoid(Predicate<IpAddress> inside) {
         this.inside = inside;
     }
@@ -223,7 +223,7 @@ public final class Device {
         return up;
     }
 
-    /// Starts to answer and to send. Each peer with a persistent keepalive gets one at once.
+    /// Starts responding and sending. Each peer with a persistent keepalive gets one at once.
     public void up(long nowNanos, Outbox outbox) {
         writing.lock();
         try {
@@ -279,7 +279,7 @@ public final class Device {
         return keypair;
     }
 
-    /// Handles datagram `index` of `batch`, of any kind but `TRANSPORT`, and puts answers into
+    /// Handles datagram `index` of `batch`, of any kind but `TRANSPORT`, and puts replies into
     /// `outbox`. Malformed datagrams are counted. Blocks at most for several key agreements; never
     /// blocks the data path of other peers.
     ///
@@ -397,9 +397,9 @@ public final class Device {
 
     /// 0 to [ProtocolConstants#REKEY_TIMEOUT_JITTER_MAX].
     long jitterNanos() {
-        byte[] draw = new byte[4];
-        random.fill(draw);
-        long fraction = Integer.toUnsignedLong(MessageWriter.readInt(draw, 0));
+        byte[] randomBytes = new byte[4];
+        random.fill(randomBytes);
+        long fraction = Integer.toUnsignedLong(MessageWriter.readInt(randomBytes, 0));
         return (fraction * ProtocolConstants.REKEY_TIMEOUT_JITTER_MAX) >>> Integer.SIZE;
     }
 }

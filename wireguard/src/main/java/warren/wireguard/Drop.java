@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.wireguard;
 
-/// Why a packet or datagram was dropped. Strangers can cause most of these at will, so they are
-/// only counted: no log line, no exception.
+/// Why a packet or datagram was dropped. Unauthenticated senders can cause most of these at will,
+/// so they are only counted: no log line, no exception.
 public enum Drop {
     /// A datagram shorter than a message type, or than the smallest message of its type.
     TOO_SHORT,
@@ -46,8 +46,8 @@ public enum Drop {
     NO_ROUTE,
     /// An outgoing packet to a peer whose endpoint is unknown.
     NO_ENDPOINT,
-    /// The oldest staged packet, pushed out by a newer one.
+    /// The oldest staged packet, displaced by a newer one.
     STAGED_OVERFLOW,
-    /// A staged packet whose handshake was given up, or that is too long for the batch.
+    /// A staged packet whose handshake was abandoned, or that is too long for the batch.
     STAGED_GIVEN_UP,
 }

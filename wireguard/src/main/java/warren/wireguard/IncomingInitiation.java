@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// A handshake that the other side began, from its first message to our response. Whitepaper
-/// sections 5.4.2 and 5.4.3. Lives within one call: nothing is kept about a sender that does not
-/// prove to be a peer. Call the three steps in order, each only if the one before succeeded.
+/// A handshake that the remote side initiated, from its first message to our response. Whitepaper
+/// sections 5.4.2 and 5.4.3. Valid for one call: nothing is kept about a sender that does not prove
+/// to be a peer. Call the three steps in order, each only if the one before succeeded.
 final class IncomingInitiation {
     private final byte[] message;
     private final NoiseState noise;

@@ -9,8 +9,8 @@ import java.time.InstantSource;
 /// clock does, and also across restarts.
 ///
 /// As long as it runs, a peer remembers the greatest timestamp it accepted and refuses any that is
-/// not greater. So a clock that is set back, or was wrong once, must not show: if the clock is not
-/// past the last timestamp, the next one is a nanosecond after that.
+/// not greater. So timestamps must increase even if the clock is set back or was wrong: if the
+/// clock is not past the last timestamp, the next one is a nanosecond after that.
 ///
 /// For restarts, a file keeps a *bound*. Before a timestamp passes the bound, a greater bound is
 /// stored; after a restart, timestamps start above the stored bound. Bounds are reserved a minute
@@ -18,7 +18,7 @@ import java.time.InstantSource;
 /// that restarts sends timestamps up to a minute ahead of its clock, which is harmless.
 ///
 /// The clock's low bits are cleared: peers learn the time only to 2^24 ns (17 ms), which other
-/// implementations reveal too. Thread-safe: calls take turns.
+/// implementations reveal too. Thread-safe: calls are serialised.
 public final class IncreasingTimestamps implements TimestampSource {
     /// Keeps the bound through restarts.
     @FunctionalInterface
@@ -29,7 +29,7 @@ public final class IncreasingTimestamps implements TimestampSource {
         /// Stores `bound` durably before it returns. Called once for each minute of timestamps,
         /// while a handshake waits.
         ///
-        /// @return false if it could not be stored. The handshake goes on, since a tunnel that
+        /// @return false if it could not be stored. The handshake proceeds, since a tunnel that
         ///     works until the next restart is better than none; the next handshake tries again
         boolean reserve(Tai64n bound);
     }

@@ -4,19 +4,19 @@ package warren.wireguard;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the handshake or session that a receiver index of ours names. Indices are random 32-bit
-/// numbers (whitepaper section 5.4.2), so they tell an observer nothing.
+/// Finds the handshake or session that one of our receiver indices refers to. Indices are random
+/// 32-bit numbers (whitepaper section 5.4.2), so they tell an observer nothing.
 ///
-/// An index's low bits are its slot, and a new index is drawn until its slot is free. So a lookup
-/// is one array read, without lock, probing or allocation. The table stays at most a quarter full,
-/// so a draw fails at most one time in four. Doubling the table never makes two entries collide,
-/// since they already differed in fewer bits. Reads are lock-free; changes are guarded by `this`,
-/// the innermost lock.
+/// An index's low bits are its slot, and a new index is regenerated until its slot is free. So a
+/// lookup is one array read, without lock, probing or allocation. The table stays at most a quarter
+/// full, so an attempt fails at most one time in four. Doubling the table never makes two entries
+/// collide, since they already differed in fewer bits. Reads are lock-free; changes are guarded by
+/// `this`, the innermost lock.
 final class IndexTable {
     private static final int INITIAL_SLOTS = 64;
 
     private final RandomSource random;
-    private final byte[] draw = new byte[4];
+    private final byte[] randomBytes = new byte[4];
     private int used;
     private volatile AtomicReferenceArray<@Nullable Entry> slots =
             new AtomicReferenceArray<>(INITIAL_SLOTS);
@@ -25,7 +25,7 @@ final class IndexTable {
         this.random = random;
     }
 
-    /// What an index names: a handshake of `peer`, and later the session that resulted from it.
+    /// What an index refers to: a handshake of `peer`, and later the session that resulted from it.
     final class Entry {
         final int index;
         final Peer peer;
@@ -54,8 +54,8 @@ final class IndexTable {
         }
         AtomicReferenceArray<@Nullable Entry> table = slots;
         while (true) {
-            random.fill(draw);
-            int index = MessageWriter.readInt(draw, 0);
+            random.fill(randomBytes);
+            int index = MessageWriter.readInt(randomBytes, 0);
             int slot = index & (table.length() - 1);
             if (table.get(slot) == null) {
                 Entry entry = new Entry(index, peer);

@@ -89,7 +89,7 @@ public final class JceAead implements Aead {
                                 .doFinal(bytes, 0, length, bytes, 0);
                 store(batch, i, opened);
                 return true;
-            } catch (AEADBadTagException _) { // a stranger's packet: return a value, do not throw
+            } catch (AEADBadTagException _) { // untrusted input: return a value, do not throw
                 return false;
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("open with a 32-byte key", e);

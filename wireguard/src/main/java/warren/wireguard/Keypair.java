@@ -112,7 +112,7 @@ public final class Keypair {
         return deliverable;
     }
 
-    /// Seals packets `from` to `to` as [Peer#seal] says.
+    /// Seals packets `from` to `to` as described at [Peer#seal].
     ///
     /// @return false if the session is too old or out of messages; nothing has changed then
     boolean seal(PacketBatch batch, int from, int to, int mtu, long nowNanos, int lane) {
@@ -167,9 +167,9 @@ public final class Keypair {
         return nowNanos - createdNanos >= REJECT_AFTER_TIME;
     }
 
-    /// Decrypts the run and sets `authentic` only for packets that are not replayed either.
+    /// Decrypts the run and sets `authentic` only for packets that also pass the replay check.
     ///
-    /// @return false if the session is over; all packets were dropped then
+    /// @return false if the session has expired; all packets were dropped then
     private boolean decrypt(PacketBatch batch, int from, int to, long nowNanos) {
         synchronized (receiveLock) {
             if (receivingEnded || isExpired(nowNanos)) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The table assumes 5 s between handshakes, and loses packets if they cross or follow each other
 /// within a round trip, as they do during key rotation. So two more sessions stay open for
-/// receiving, until a packet arrives with another one: `heard` and `superseded`.
+/// receiving, until a packet arrives with another one: `lastReceived` and `superseded`.
 ///
-/// `current` and `heard` are read without a lock; changes are guarded by `this`.
+/// `current` and `lastReceived` are read without a lock; changes are guarded by `this`.
 final class KeypairSlots {
     private @Nullable Keypair previous;
     private volatile @Nullable Keypair current;
@@ -30,7 +30,7 @@ final class KeypairSlots {
 
     /// The session of the last packet received. The peer sends with it until it learns of a newer
     /// one.
-    private volatile @Nullable Keypair heard;
+    private volatile @Nullable Keypair lastReceived;
 
     /// The session that we sent with before our last handshake was answered. The peer may have
     /// switched to it, even if none of those packets has arrived yet.
@@ -63,14 +63,14 @@ final class KeypairSlots {
     ///
     /// @return whether that made it the current one
     boolean confirm(Keypair keypair) {
-        return heard != keypair && hear(keypair);
+        return lastReceived != keypair && recordReceived(keypair);
     }
 
-    private synchronized boolean hear(Keypair keypair) {
+    private synchronized boolean recordReceived(Keypair keypair) {
         if (!open.contains(keypair)) {
             return false; // closed meanwhile
         }
-        heard = keypair;
+        lastReceived = keypair;
         superseded = null;
         boolean confirmed = next == keypair;
         if (confirmed) {
@@ -91,7 +91,7 @@ final class KeypairSlots {
         previous = null;
         current = null;
         next = null;
-        heard = null;
+        lastReceived = null;
         superseded = null;
         closeUnused();
     }
@@ -99,7 +99,11 @@ final class KeypairSlots {
     private void closeUnused() {
         for (int i = open.size() - 1; i >= 0; i--) {
             Keypair it = open.get(i);
-            if (it != previous && it != current && it != next && it != heard && it != superseded) {
+            if (it != previous
+                    && it != current
+                    && it != next
+                    && it != lastReceived
+                    && it != superseded) {
                 open.remove(i).close();
             }
         }

@@ -40,7 +40,7 @@ final class NoiseState {
         System.arraycopy(other.hash, 0, hash, 0, LENGTH);
     }
 
-    /// An independent copy, so that an invalid answer does not spoil the original.
+    /// An independent copy, so that an invalid response does not corrupt the original.
     NoiseState copy() {
         return new NoiseState(this);
     }

@@ -4,12 +4,12 @@ package warren.wireguard;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// What the core asks for after an event: handshake messages to send, and peers whose staged
+/// The core's pending output after an event: handshake messages to send, and peers whose staged
 /// packets can now leave by [Peer#sealStaged]. A keepalive is a staged packet of length zero. One
 /// per loop, reused; confined to its loop.
 ///
 /// The outbox also names the lane in which its loop seals. Loops of different lanes encrypt for one
-/// session at the same time; loops of the same lane take turns.
+/// session at the same time; loops of the same lane are serialised.
 ///
 /// The owner drains both queues after every call that took the outbox, flushes first.
 /// [Peer#sealStaged] itself may add datagrams, never flushes.
@@ -36,7 +36,7 @@ public final class Outbox {
         this(0);
     }
 
-    /// @param lane from 0, less than the [Device] was made with
+    /// @param lane from 0, less than the [Device]'s number of lanes
     public Outbox(int lane) {
         this.lane = lane;
     }

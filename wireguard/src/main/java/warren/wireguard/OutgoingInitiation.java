@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// Our side of a handshake that we began: writes the first message, then reads its response.
+/// Our side of a handshake that we initiated: writes the first message, then reads its response.
 /// Whitepaper sections 5.4.2 and 5.4.3. Guarded by the peer's lock.
 final class OutgoingInitiation {
     /// The response must name this entry's index.
@@ -62,8 +62,8 @@ final class OutgoingInitiation {
         return message;
     }
 
-    /// Reads the response. If keys come back, this handshake is over and the caller wipes it. Null
-    /// changes nothing, since anybody can send a wrong response.
+    /// Reads the response. If keys are returned, this handshake is over and the caller wipes it.
+    /// Null changes nothing, since anyone can forge a response.
     @Nullable TransportKeys accept(byte[] response, StaticKeys self, PresharedKey preshared) {
         byte[] remote =
                 Arrays.copyOfRange(

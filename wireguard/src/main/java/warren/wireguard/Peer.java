@@ -15,11 +15,11 @@ import warren.net.PublicKey;
 /// One remote public key: its configuration, counters, handshakes and sessions. Thread-safe;
 /// [Device] documents the order of locks.
 public final class Peer {
-    /// How long an endpoint is not learnt again after another was set in its place. The peer goes
-    /// on sending from there until it hears of the change, and must not undo it.
-    private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// How long a replaced endpoint is not learnt again. The peer keeps sending from it until it
+    /// learns of the change, and those packets must not revert the endpoint.
+    private static final long HOLD_DOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Left(Endpoint endpoint, long untilNanos) {}
+    private record ReplacedEndpoint(Endpoint endpoint, long untilNanos) {}
 
     private final Device device;
     private volatile PublicKey publicKey;
@@ -31,7 +31,7 @@ public final class Peer {
     private final LongAdder sentBytes = new LongAdder();
 
     private final AtomicReference<@Nullable Endpoint> endpoint = new AtomicReference<>();
-    private volatile @Nullable Left left;
+    private volatile @Nullable ReplacedEndpoint replaced;
 
     /// Whether the endpoint would be reached through the tunnel itself: then nothing is sent.
     private volatile boolean inside;
@@ -66,12 +66,12 @@ public final class Peer {
     public void setEndpoint(Endpoint endpoint, long nowNanos) {
         Endpoint before = this.endpoint.getAndSet(endpoint);
         if (before != null && !before.withoutSource().equals(endpoint.withoutSource())) {
-            left = new Left(before.withoutSource(), nowNanos + LEFT_NANOS);
+            replaced = new ReplacedEndpoint(before.withoutSource(), nowNanos + HOLD_DOWN_NANOS);
         }
         checkEndpoint();
     }
 
-    /// Checks again whether the endpoint lies inside the tunnel. Call it after routes have changed.
+    /// Rechecks whether the endpoint is routed through the tunnel. Call it after route changes.
     public void checkEndpoint() {
         Endpoint known = endpoint.get();
         inside = known != null && device.isInside(known.address());
@@ -81,7 +81,7 @@ public final class Peer {
     public void forgetSource() {
         Endpoint known = endpoint.get();
         if (known != null) {
-            // Keeps an endpoint learnt at this very moment: its source works.
+            // Keeps an endpoint learnt concurrently: its source is valid.
             var _ = endpoint.compareAndSet(known, known.withoutSource());
         }
     }
@@ -132,7 +132,7 @@ public final class Peer {
         return device.allowedIps().prefixes(this);
     }
 
-    // --- figures
+    // --- statistics
 
     /// UDP payload bytes of authenticated datagrams received, handshakes and keepalives included.
     public long receivedBytes() {
@@ -154,11 +154,11 @@ public final class Peer {
 
     /// Seals packets `from` to `to` (exclusive) of `batch` in place. All are inner IP packets
     /// routed to this peer. Each becomes a whole transport message that starts sixteen bytes before
-    /// its old offset. Behind each packet the batch has room for padding (up to 15 bytes) and tag.
+    /// its old offset. After each packet the batch has room for padding (up to 15 bytes) and tag.
     /// Without a usable session, copies the packets, stages them, and begins a handshake through
     /// `outbox` if none is running.
     ///
-    /// Any thread may call it. Threads whose outboxes have the same lane take turns for one
+    /// Any thread may call it. Threads whose outboxes have the same lane are serialised per
     /// session.
     ///
     /// @param mtu of the TUN device: padding does not grow a packet beyond it
@@ -225,7 +225,7 @@ public final class Peer {
         }
     }
 
-    /// Notes a run of authenticated messages that are no replays.
+    /// Records a run of authenticated messages that are not replays.
     void received(
             Keypair keypair,
             boolean payload,
@@ -288,7 +288,7 @@ public final class Peer {
         sendKeepalive(arrival.outbox());
     }
 
-    // --- life, called by Device
+    // --- lifecycle, called by Device
 
     void start(long nowNanos, Outbox outbox) {
         int seconds = timers.persistentSeconds();
@@ -381,7 +381,7 @@ public final class Peer {
         return keypair != null && keypair.canSend(nowNanos);
     }
 
-    /// @param retry whether the timer asks; any other request starts the 90 s again
+    /// @param retry whether the retry timer fired; any other request restarts the 90 s
     private void initiate(boolean retry, long nowNanos, Outbox outbox) {
         if (!retry) {
             attemptsEnd.set(nowNanos + ProtocolConstants.REKEY_ATTEMPT_TIME);
@@ -438,11 +438,11 @@ public final class Peer {
         }
     }
 
-    /// Learns the peer's new endpoint, unless it lies inside the tunnel. A host that has lost its
-    /// address may send from its address inside the tunnel, where no answer would reach it.
+    /// Learns the peer's new endpoint, unless it is routed through the tunnel. A host that has lost
+    /// its address may send from its address inside the tunnel, where no reply would reach it.
     private void roam(Endpoint source, long nowNanos) {
         Endpoint known = endpoint.get();
-        if ((source.equals(known) || isLeft(source, nowNanos)) && !inside) {
+        if ((source.equals(known) || isHeldDown(source, nowNanos)) && !inside) {
             return;
         }
         boolean moved = inside || known == null || !known.address().equals(source.address());
@@ -452,8 +452,8 @@ public final class Peer {
         }
     }
 
-    private boolean isLeft(Endpoint source, long nowNanos) {
-        Left last = left;
+    private boolean isHeldDown(Endpoint source, long nowNanos) {
+        ReplacedEndpoint last = replaced;
         return last != null
                 && last.untilNanos() - nowNanos > 0
                 && last.endpoint().equals(source.withoutSource());

@@ -20,7 +20,7 @@ final class PeerCookie {
         this.cookieKey = CookieKeys.cookieKey(peer);
     }
 
-    /// Fills in mac1 at `mac1At`, and mac2 behind it: zeros if there is no fresh cookie.
+    /// Fills in mac1 at `mac1At`, and mac2 after it: zeros if there is no fresh cookie.
     void addMacs(byte[] message, int mac1At, long nowNanos) {
         byte[] mac1 = CookieKeys.mac(mac1Key, message, mac1At);
         System.arraycopy(mac1, 0, message, mac1At, mac1.length);

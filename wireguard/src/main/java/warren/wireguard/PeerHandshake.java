@@ -11,7 +11,7 @@ import warren.net.PresharedKey;
 /// once, both handshakes may complete, and [KeypairSlots] keeps both sessions.
 ///
 /// Guarded by `this`, which is held through key agreements. The data path takes this lock only to
-/// begin a handshake of this very peer. Callers pass in our static keys and hold the device's state
+/// begin a handshake of the same peer. Callers pass in our static keys and hold the device's state
 /// lock.
 final class PeerHandshake {
     private final Device device;

@@ -45,7 +45,7 @@ final class PeerTimers {
     private volatile int persistentSeconds;
     private volatile long jitterNanos;
 
-    /// Drawn anew for every handshake.
+    /// Regenerated for every handshake.
     void jitter(long nanos) {
         jitterNanos = nanos;
     }
@@ -73,7 +73,7 @@ final class PeerTimers {
         startPersistent(nowNanos);
     }
 
-    /// Also called if the run contains keepalives beside payload.
+    /// Also called if the run contains keepalives as well as payload.
     void sentPayload(long nowNanos) {
         keepalive.cancel();
         newHandshake.setIfNone(nowNanos + NEW_HANDSHAKE_TIMEOUT + jitterNanos);
@@ -84,7 +84,7 @@ final class PeerTimers {
         startPersistent(nowNanos);
     }
 
-    /// A keepalive will leave for another reason.
+    /// A keepalive will be sent for another reason.
     void cancelKeepalive() {
         keepalive.cancel();
     }

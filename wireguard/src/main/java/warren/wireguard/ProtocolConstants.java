@@ -35,13 +35,13 @@ final class ProtocolConstants {
     /// a third of a second, like Linux.
     static final long REKEY_TIMEOUT_JITTER_MAX = TimeUnit.MILLISECONDS.toNanos(333);
 
-    /// A cookie is not used in its last seconds, since it may expire on its way.
+    /// A cookie is not used in its last seconds, since it may expire in transit.
     static final long COOKIE_LATENCY = TimeUnit.SECONDS.toNanos(5);
 
     /// Limits the key agreements that one peer can cause to fifty a second, like Linux.
     static final long INITIATION_INTERVAL_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// Retries before a handshake is given up.
+    /// Retries before a handshake is abandoned.
     static final int HANDSHAKE_ATTEMPTS_MAX = (int) (REKEY_ATTEMPT_TIME / REKEY_TIMEOUT);
 
     /// How many packets may wait for a handshake, for each peer, like Linux. Enough for the opening

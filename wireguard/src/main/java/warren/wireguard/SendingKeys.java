@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The sending direction of a session: one counter, and a key for each lane (see [Outbox]), so that
-/// lanes encrypt at the same time. Threads that seal in the same lane take turns.
+/// lanes encrypt at the same time. Threads that seal in the same lane are serialised.
 ///
 /// Thread-safe. A lane is held for a run of packets. Closing frees native memory, so it waits for
 /// the run: no wiped key is ever used. Allocates only when a lane is first used.
@@ -20,7 +20,7 @@ final class SendingKeys {
     private final Aead aead;
 
     /// The material for the keys of further lanes; empty if there is one lane. Wiped once no lane
-    /// can make a key any more.
+    /// can create a key any more.
     private final byte[] secret;
 
     private final Lane[] lanes;
@@ -45,9 +45,9 @@ final class SendingKeys {
     ///
     /// @return false if the keys were ended or the counters are used up; nothing has changed then
     boolean seal(PacketBatch batch, int from, int to, int mtu, int lane) {
-        Lane mine = lanes[lane];
-        synchronized (mine) {
-            if (mine.ended) {
+        Lane current = lanes[lane];
+        synchronized (current) {
+            if (current.ended) {
                 return false;
             }
             long first = take(to - from);
@@ -58,7 +58,7 @@ final class SendingKeys {
                 batch.counter[i] = first + (i - from);
                 Keypair.pad(batch, i, mtu);
             }
-            mine.key().seal(batch, from, to);
+            current.key().seal(batch, from, to);
             return true;
         }
     }

@@ -41,15 +41,15 @@ final class StagedPackets {
         }
     }
 
-    /// Moves as many packets as fit to the start of `batch`, each with head room before it and room
-    /// for padding and tag behind.
+    /// Moves as many packets as fit to the start of `batch`, each with headroom before it and room
+    /// for padding and tag after it.
     synchronized void moveTo(PacketBatch batch) {
         batch.count = 0;
         long end = 0;
         while (batch.count < batch.capacity() && !packets.isEmpty()) {
             byte[] packet = packets.element();
             long offset = end + MessageLayout.TRANSPORT_HEADER;
-            // the most there can be, whatever the MTU
+            // the maximum for any MTU
             long padding = MessageLayout.PADDING_MULTIPLE - 1;
             end = offset + packet.length + padding + MessageLayout.TAG;
             if (end > batch.memory.byteSize()) {

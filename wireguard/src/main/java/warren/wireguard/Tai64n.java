@@ -6,7 +6,7 @@ import java.util.Arrays;
 /// A TAI64N label (whitepaper section 5.4.2), which protects the handshake against replay. Twelve
 /// bytes that sort by time: 2^62 plus TAI seconds, then nanoseconds, big-endian.
 ///
-/// Receivers only compare labels, as bytes; a stranger's label may have invalid nanoseconds.
+/// Receivers only compare labels, as bytes; a received label may have invalid nanoseconds.
 /// Immutable.
 ///
 /// @param seconds the first eight bytes, an unsigned number

@@ -3,8 +3,8 @@ package warren.wireguard;
 
 import java.util.Arrays;
 
-/// The result of a finished handshake: one key for each direction. The code that makes the keypair
-/// wipes it.
+/// The result of a finished handshake: one key for each direction. The code that creates the
+/// keypair wipes it.
 final class TransportKeys {
     final byte[] fromInitiator;
     final byte[] fromResponder;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The trie against a list that is searched from end to end.
+/// The trie against a list that is searched linearly.
 final class AllowedIpsModelTest {
     private static final int PEERS = 20;
 

@@ -41,14 +41,14 @@ final class AllowedIpsTest {
     }
 
     @Test
-    void familiesAreApart() {
+    void familiesAreIndependent() {
         insert("0.0.0.0/0", "four");
         assertNull(lookup("::"));
         assertNull(lookup("::ffff:1.2.3.4"));
     }
 
     @Test
-    void aPrefixMovesToThePeerThatAsksLast() {
+    void prefixMovesToTheLastAssignedPeer() {
         assertNull(insert("10.0.0.0/24", "a"));
         assertNull(insert("10.0.0.0/24", "a"));
         assertEquals("a", insert("10.0.0.0/24", "b"));
@@ -154,7 +154,7 @@ final class AllowedIpsTest {
     }
 
     @Test
-    void aThousandPeersWithTenPrefixesEachTakeMoments() {
+    void aThousandPeersWithTenPrefixesEachAreFast() {
         long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         for (int peer = 0; peer < 1000; peer++) {
             for (int i = 0; i < 10; i++) {

@@ -13,7 +13,7 @@ final class Blake2sTest {
     private final Blake2s hash = new Blake2s();
 
     @Test
-    void answersTheKnownVectors() {
+    void matchesTheKnownVectors() {
         for (Vectors.Vector vector : Vectors.read("blake2s.txt")) {
             byte[] expected = vector.bytes("output");
             if (vector.has("key")) {

@@ -14,7 +14,7 @@ final class ChaCha20Poly1305Test {
     private final byte[] key = new byte[32];
 
     @Test
-    void answersTheVectorsOfRfc8439() {
+    void matchesTheVectorsOfRfc8439() {
         for (Vectors.Vector vector : Vectors.read("chacha20poly1305.txt")) {
             long counter = ByteBuffer.wrap(vector.bytes("counter")).getLong();
             byte[] k = vector.bytes("key");
@@ -27,7 +27,7 @@ final class ChaCha20Poly1305Test {
     }
 
     @Test
-    void answersTheVectorsOfTheXchachaDraft() {
+    void matchesTheVectorsOfTheXchachaDraft() {
         for (Vectors.Vector vector : Vectors.read("xchacha20poly1305.txt")) {
             byte[] k = vector.bytes("key");
             byte[] nonce = vector.bytes("nonce");
@@ -42,7 +42,7 @@ final class ChaCha20Poly1305Test {
     }
 
     @Test
-    void hchachaAnswersTheVectorOfTheDraft() {
+    void hchachaMatchesTheVectorOfTheDraft() {
         for (Vectors.Vector vector : Vectors.read("hchacha20.txt")) {
             assertArrayEquals(
                     vector.bytes("subkey"),
@@ -64,7 +64,7 @@ final class ChaCha20Poly1305Test {
     }
 
     @Test
-    void answersInputShorterThanATagWithNull() {
+    void returnsNullForInputShorterThanATag() {
         for (int length = 0; length < 16; length++) {
             assertNull(ChaCha20Poly1305.open(key, 0, new byte[length], NOTHING));
             assertNull(ChaCha20Poly1305.openExtended(key, new byte[24], new byte[length], NOTHING));

@@ -39,7 +39,7 @@ class ConcurrencyTest {
     private final Side b = new Side(pair.b.device, pair.b.address);
 
     @Test
-    void keysAreNeverUsedAfterTheyWereWipedAndTrafficGoesOn() throws InterruptedException {
+    void wipedKeysAreNeverUsedAndTrafficContinues() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (Side side : List.of(a, b)) {
             Side other = side == a ? b : a;
@@ -58,7 +58,7 @@ class ConcurrencyTest {
         assertTrue(enough, () -> a + "\n" + b);
         a.device.down();
         b.device.down();
-        assertEquals(0, aead.open.get(), "keys that nobody wiped");
+        assertEquals(0, aead.open.get(), "unwiped keys");
         assertEquals(0, a.device.indices().size() + b.device.indices().size());
     }
 

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Datagrams from strangers: whatever they contain, no exception is thrown, no endpoint changes,
-/// nothing is delivered, and every datagram counts once as dropped.
+/// Datagrams from unauthenticated senders: whatever they contain, no exception is thrown, no
+/// endpoint changes, nothing is delivered, and every datagram counts once as dropped.
 class DatagramFuzzTest {
     /// Shared by all runs, since a datagram must not change anything.
     private static final TestPair PAIR = TestPair.connected();
@@ -57,7 +57,7 @@ class DatagramFuzzTest {
         if (b.drops() != drops + 1
                 || !b.delivered.isEmpty()
                 || !known.equals(b.peer(PAIR.a).endpoint())) {
-            throw new AssertionError("a stranger's datagram had an effect");
+            throw new AssertionError("an unauthenticated datagram had an effect");
         }
         b.sent.clear(); // cookie replies
     }

@@ -49,7 +49,7 @@ class HandshakeTest {
     }
 
     @Test
-    void initiationOfAStrangerIsNotAnswered() {
+    void initiationFromUnknownPeerIsIgnored() {
         b.device.removePeer(a.key());
         pair.sendFromA(1);
         pair.deliver();
@@ -97,7 +97,7 @@ class HandshakeTest {
     }
 
     @Test
-    void tamperedResponseIsRefusedAndTheTrueOneStillCounts() {
+    void tamperedResponseDoesNotBlockTheValidOne() {
         pair.sendFromA(1);
         b.receive(a.sent.remove());
         TestNode.Wire response = b.sent.remove();
@@ -145,7 +145,7 @@ class HandshakeTest {
     }
 
     @Test
-    void bothSidesBeginningAtOnceEndWithSessionsThatWork() {
+    void simultaneousInitiationsYieldWorkingSessions() {
         pair.sendFromA(1);
         pair.sendFromB(2);
         pair.deliver();
@@ -160,7 +160,7 @@ class HandshakeTest {
     }
 
     @Test
-    void underLoadOnlyAnEchoedCookieIsWorthAKeyAgreement() {
+    void underLoadKeyAgreementRequiresACookie() {
         b.underLoad = true;
         pair.sendFromA(1);
         pair.deliver();
@@ -226,7 +226,7 @@ class HandshakeTest {
     }
 
     @Test
-    void provenAddressesAreLimitedUnderLoad() {
+    void verifiedAddressesAreRateLimitedUnderLoad() {
         b.underLoad = true;
         pair.sendFromA(1);
         pair.deliver();

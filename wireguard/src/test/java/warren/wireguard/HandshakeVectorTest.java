@@ -21,7 +21,7 @@ class HandshakeVectorTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void initiatorSaysWhatTheWhitepaperSays(Vectors.Vector v) {
+    void initiatorMatchesTheWhitepaper(Vectors.Vector v) {
         TestNode initiator = initiator(v);
         initiator.send(v.bytes("payload"));
         assertArrayEquals(v.bytes("initiation"), initiator.sent.remove().bytes());
@@ -33,7 +33,7 @@ class HandshakeVectorTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void responderAnswersWhatTheWhitepaperSays(Vectors.Vector v) {
+    void responderMatchesTheWhitepaper(Vectors.Vector v) {
         TestNode responder = responder(v, "ephemeral_responder");
         responder.receive(v.bytes("initiation"), initiatorAddress());
         assertArrayEquals(v.bytes("response"), responder.sent.remove().bytes());
@@ -62,7 +62,7 @@ class HandshakeVectorTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void cookiesAreMadeAndUsedAsTheWhitepaperSays(Vectors.Vector v) {
+    void cookiesMatchTheWhitepaper(Vectors.Vector v) {
         TestNode responder = responder(v, "cookie_secret");
         responder.underLoad = true;
         responder.receive(v.bytes("initiation"), initiatorAddress());

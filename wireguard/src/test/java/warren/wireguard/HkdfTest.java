@@ -10,7 +10,7 @@ final class HkdfTest {
     private final Hkdf hkdf = new Hkdf();
 
     @Test
-    void answersTheKnownVectors() {
+    void matchesTheKnownVectors() {
         byte[][] out = new byte[4][32];
         for (Vectors.Vector vector : Vectors.read("kdf.txt")) {
             byte[] key = vector.bytes("key");

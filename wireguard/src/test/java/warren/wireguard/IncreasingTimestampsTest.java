@@ -20,7 +20,7 @@ final class IncreasingTimestampsTest {
     private Tai64n stored = Tai64n.ZERO;
 
     @Test
-    void growsWhileTheClockStandsStill() {
+    void increasesWhileTheClockIsStopped() {
         IncreasingTimestamps source = open();
         Tai64n last = next(source);
         for (int i = 0; i < 1000; i++) {
@@ -38,7 +38,7 @@ final class IncreasingTimestampsTest {
     }
 
     @Test
-    void growsWhateverTheClockDoes() {
+    void increasesWhateverTheClockDoes() {
         Random random = new Random(42);
         IncreasingTimestamps source = open();
         Tai64n last = Tai64n.ZERO;
@@ -55,7 +55,7 @@ final class IncreasingTimestampsTest {
     }
 
     @Test
-    void aRestartWithTheClockSetBackSendsGreaterOnes() {
+    void increasesAfterARestartWithTheClockSetBack() {
         Tai64n before = next(open());
         now = now.minusSeconds(365 * 86_400L);
         assertTrue(next(open()).isAfter(before));
@@ -72,7 +72,7 @@ final class IncreasingTimestampsTest {
     }
 
     @Test
-    void asksAgainIfStoringFailed() {
+    void retriesIfStoringFailed() {
         IncreasingTimestamps source = open();
         storeWorks = false;
         Tai64n first = next(source);

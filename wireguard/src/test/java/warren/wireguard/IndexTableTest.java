@@ -15,7 +15,7 @@ import warren.net.PublicKey;
 
 class IndexTableTest {
     @Test
-    void findsWhatAMapFinds() {
+    void agreesWithAMap() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         IndexTable table = new IndexTable(random::nextBytes);

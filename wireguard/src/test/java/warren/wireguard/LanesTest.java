@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Several threads use one session at once: each seals in a lane of its own, and they open in
-/// turns.
+/// Several threads use one session at once: each seals in a lane of its own, and opening is
+/// serialised.
 class LanesTest {
     private static final int LANES = 4;
     private static final int RUNS = 400;
@@ -29,7 +29,7 @@ class LanesTest {
     private static final int SLOT = 256;
     private static final int LENGTH = 84;
 
-    /// An offset behind the IPv4 header, where [TestNode#ip] leaves bytes to the test.
+    /// An offset after the IPv4 header, where [TestNode#ip] leaves bytes to the test.
     private static final int MARK = 20;
 
     private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -111,12 +111,12 @@ class LanesTest {
                     });
             pair.b.device.down();
             assertEquals(List.of(), List.copyOf(failures));
-            assertEquals(0, aead.open.get(), "keys that nobody wiped");
+            assertEquals(0, aead.open.get(), "unwiped keys");
         }
     }
 
     @Test
-    void lanesThatRaceForTheLastCountersTakeNoMoreThanThereAre() throws InterruptedException {
+    void racingLanesDoNotExceedTheCounterLimit() throws InterruptedException {
         TestPair pair = ClearAead.pair(new ClearAead(), LANES);
         pair.connect();
         int left = 1000;
@@ -236,8 +236,8 @@ class LanesTest {
         inParallel(work, () -> {});
     }
 
-    /// Starts `work` at the same time in one thread for each lane, and runs `meanwhile` beside
-    /// them.
+    /// Starts `work` at the same time in one thread for each lane, and runs `meanwhile`
+    /// concurrently.
     private void inParallel(LaneWork work, Meanwhile meanwhile) throws InterruptedException {
         CountDownLatch together = new CountDownLatch(LANES);
         List<Thread> threads = new ArrayList<>();

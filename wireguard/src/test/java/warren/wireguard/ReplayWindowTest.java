@@ -44,7 +44,7 @@ final class ReplayWindowTest {
     }
 
     @Test
-    void forgetsNothingWhenTheCounterLeaps() {
+    void forgetsNothingWhenTheCounterJumps() {
         assertTrue(window.accept(5));
         assertTrue(window.accept(1L << 40));
         assertFalse(window.accept(5));

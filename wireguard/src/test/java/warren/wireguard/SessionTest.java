@@ -100,7 +100,7 @@ class SessionTest {
     }
 
     @Test
-    void downWipesAllKeysAndUpBeginsAnew() {
+    void downWipesAllKeysAndUpStartsAgain() {
         pair.connect();
         a.device.down();
         b.device.down();
@@ -186,8 +186,8 @@ class SessionTest {
 
     @Test
     void packetsStagedWhileASessionBeginsAreSent() {
-        // The packet is staged on the way out while the way in completes the handshake: the later
-        // of the two must flush. This tests both orders, one after the other.
+        // The packet is staged by the transmit path while the receive path completes the handshake:
+        // the later of the two must flush. This tests both orders, one after the other.
         pair.sendFromA(1);
         b.receive(a.sent.remove());
         pair.sendFromA(2);

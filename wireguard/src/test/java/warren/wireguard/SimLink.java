@@ -13,7 +13,7 @@ record SimLink(double loss, double duplicates, long minDelayNanos, long maxDelay
     static final SimLink GOOD = new SimLink(0, 0, ms(5), ms(5));
     static final SimLink JITTERY = new SimLink(0, 0, ms(1), ms(80));
     static final SimLink LOSSY = new SimLink(0.3, 0.05, ms(5), ms(200));
-    static final SimLink AWFUL = new SimLink(0.6, 0.4, ms(1), ms(3000));
+    static final SimLink SEVERE = new SimLink(0.6, 0.4, ms(1), ms(3000));
     static final SimLink DUPLICATING = new SimLink(0, 1, ms(1), ms(1000));
     static final SimLink DOWN = new SimLink(1, 0, 0, 0);
 

@@ -19,7 +19,7 @@ final class SimNetwork {
     private record Event(long atNanos, long order, Runnable action) {}
 
     final Random random;
-    final SimWitness witness;
+    final SimChecker checker;
     final List<SimNode> nodes = new ArrayList<>();
 
     private final PriorityQueue<Event> events =
@@ -33,7 +33,7 @@ final class SimNetwork {
     /// Nodes that all know each other's keys and addresses.
     SimNetwork(long seed, int size) {
         this.random = new Random(seed);
-        this.witness = new SimWitness(this);
+        this.checker = new SimChecker(this);
         this.links = new SimLink[size][size];
         setAllLinks(SimLink.GOOD);
         for (int i = 0; i < size; i++) {
@@ -73,7 +73,7 @@ final class SimNetwork {
         links[from.number][to.number] = link;
     }
 
-    /// Notes the owner of an address. No second node ever gets it, so the witness knows for which
+    /// Notes the owner of an address. No second node ever gets it, so the checker knows for which
     /// node a datagram was meant.
     void occupy(IpAddress address, SimNode node) {
         SimNode before = everSeenAt.put(address, node);
@@ -85,12 +85,12 @@ final class SimNetwork {
     void send(SimNode from, Endpoint to, byte[] datagram) {
         SimNode target = everSeenAt.get(to.address());
         if (target == null) {
-            throw new AssertionError(from + " sends to " + to + ", where nobody ever was");
+            throw new AssertionError(from + " sends to " + to + ", which no node ever had");
         }
         if (to.source() != null && !to.source().equals(from.underlay())) {
             throw new AssertionError(from + " sends from " + to.source() + ", which it lost");
         }
-        witness.onWire(from, target, datagram);
+        checker.onWire(from, target, datagram);
         SimLink link = links[from.number][target.number];
         if (random.nextDouble() < link.loss()) {
             return;

@@ -27,7 +27,7 @@ final class SimNode {
     private final PrivateKey privateKey;
     private final PublicKey publicKey;
 
-    /// Each node's steady clock starts at another time; some wrap during the simulation.
+    /// Each node's monotonic clock starts at another time; some wrap during the simulation.
     private long clockOffsetNanos;
 
     private long wallOffsetSeconds;
@@ -79,7 +79,7 @@ final class SimNode {
         }
         device.up(now(), outbox);
         drain();
-        network.witness.started(this);
+        network.checker.started(this);
         int mine = incarnation;
         network.after(0, () -> tick(mine));
     }
@@ -141,7 +141,7 @@ final class SimNode {
 
     /// Receives a datagram, like the UDP loop.
     void receive(Endpoint source, byte[] datagram) {
-        network.witness.arrives(this, datagram);
+        network.checker.arrives(this, datagram);
         place(inbound, datagram);
         if (MessageKind.of(inbound.memory, inbound.offset[0], inbound.length[0])
                 != MessageKind.TRANSPORT) {
@@ -150,7 +150,7 @@ final class SimNode {
             Keypair keypair = device.keypair(inbound, 0);
             if (keypair != null && keypair.open(inbound, 0, 1, source, now(), outbox) > 0) {
                 byte[] packet = bytes(inbound, 0);
-                network.witness.delivered(this, datagram, packet);
+                network.checker.delivered(this, datagram, packet);
             }
         }
         drain();
@@ -167,7 +167,7 @@ final class SimNode {
         }
         long next = device.onTimer(now(), outbox);
         drain();
-        network.witness.ticked(this);
+        network.checker.ticked(this);
         network.after(Math.clamp(next - now(), 0, TICK_NANOS), () -> tick(ofIncarnation));
     }
 

@@ -35,7 +35,7 @@ final class SimTraffic {
                 delay,
                 () -> {
                     if (!paused) {
-                        network.witness.send(from, to);
+                        network.checker.send(from, to);
                     }
                     next(from, to);
                 });

@@ -8,15 +8,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Hours of trouble with quiet times in between. Each period begins with bad links, which then
-/// become good. From twelve seconds after that, packets flow between all pairs, and not one may be
-/// lost.
+/// Hours of faults, with fault-free periods in between. Each period begins with bad links, which
+/// then become good. From twelve seconds after that, packets flow between all pairs, and not one
+/// may be lost.
 final class SimulationChaosTest {
-    private enum Trouble {
+    private enum Fault {
         NONE,
         JITTER,
         LOSS,
-        MISERY,
+        SEVERE_LINKS,
         DUPLICATES,
         ONE_WAY_OUTAGE,
         OUTAGE,
@@ -49,15 +49,15 @@ final class SimulationChaosTest {
     private static void survive(long seed, int size, int minutes) {
         SimNetwork network = new SimNetwork(seed, size);
         SimTraffic traffic = new SimTraffic(network);
-        Trouble trouble = Trouble.NONE;
+        Fault fault = Fault.NONE;
         try {
             while (network.now() < TimeUnit.MINUTES.toNanos(minutes)) {
-                trouble = Trouble.values()[network.random.nextInt(Trouble.values().length)];
+                fault = Fault.values()[network.random.nextInt(Fault.values().length)];
                 SimNode victim = network.nodes.get(network.random.nextInt(size));
-                begin(trouble, network, traffic, victim);
+                begin(fault, network, traffic, victim);
                 network.run(5 + network.random.nextInt(200), TimeUnit.SECONDS);
                 end(network, traffic);
-                beWell(network);
+                clearFaults(network);
             }
             traffic.stop();
             network.run(10, TimeUnit.MINUTES);
@@ -65,17 +65,16 @@ final class SimulationChaosTest {
                 assertEquals(0, node.device().indices().size(), node + " leaks indices");
             }
         } catch (AssertionError e) {
-            throw new AssertionError("seed " + seed + " after " + trouble + ": " + e, e);
+            throw new AssertionError("seed " + seed + " after " + fault + ": " + e, e);
         }
     }
 
-    private static void begin(
-            Trouble trouble, SimNetwork network, SimTraffic traffic, SimNode victim) {
-        switch (trouble) {
+    private static void begin(Fault fault, SimNetwork network, SimTraffic traffic, SimNode victim) {
+        switch (fault) {
             case NONE -> {}
             case JITTER -> network.setAllLinks(SimLink.JITTERY);
             case LOSS -> network.setAllLinks(SimLink.LOSSY);
-            case MISERY -> network.setAllLinks(SimLink.AWFUL);
+            case SEVERE_LINKS -> network.setAllLinks(SimLink.SEVERE);
             case DUPLICATES -> network.setAllLinks(SimLink.DUPLICATING);
             case ONE_WAY_OUTAGE -> cutFrom(network, victim);
             case OUTAGE -> network.setAllLinks(SimLink.DOWN);
@@ -102,20 +101,20 @@ final class SimulationChaosTest {
         }
     }
 
-    private static void beWell(SimNetwork network) {
+    private static void clearFaults(SimNetwork network) {
         long began = network.now();
         network.run(RECOVERY_SECONDS, TimeUnit.SECONDS);
         for (SimNode from : network.nodes) {
             for (SimNode to : network.nodes) {
-                if (from != to && !network.witness.deliveredSince(from, to, began)) {
+                if (from != to && !network.checker.deliveredSince(from, to, began)) {
                     throw new AssertionError("no packet from " + from + " to " + to);
                 }
             }
         }
-        long well = network.now();
+        long recovered = network.now();
         network.run(5 + network.random.nextInt(300), TimeUnit.SECONDS);
         long end = network.now();
         network.run(1, TimeUnit.SECONDS);
-        network.witness.checkAllDelivered(well, end);
+        network.checker.checkAllDelivered(recovered, end);
     }
 }

@@ -13,7 +13,7 @@ final class Tai64nTest {
     /// The example of cr.yp.to/libtai/tai64.html: 1992-06-02 08:07:09 TAI, here from the same
     /// moment counted without leap seconds.
     @Test
-    void writesTheLabelOfTheDefinition() {
+    void matchesTheSpecificationExample() {
         assertEquals(
                 "400000002a2b2c2d00000001",
                 HexFormat.of().formatHex(Tai64n.ofUnix(0x2a2b2c2d - 10, 1).toBytes()));
@@ -45,7 +45,7 @@ final class Tai64nTest {
     }
 
     @Test
-    void theNextLabelIsANanosecondLaterAlsoOverASecond() {
+    void nextLabelAddsANanosecondWithCarry() {
         Tai64n last = Tai64n.ofUnix(7, 999_999_999);
         assertEquals(Tai64n.ofUnix(8, 0), last.next());
         assertEquals(Tai64n.ofUnix(7, 1), Tai64n.ofUnix(7, 0).next());

@@ -228,7 +228,7 @@ class TimersTest {
     }
 
     @Test
-    void handshakeGivenUpIsWipedToo() {
+    void abandonedHandshakeIsWipedToo() {
         TestPair fresh = new TestPair();
         fresh.sendFromA(1);
         for (long at = 0; at < 95 * SECOND; at += SECOND) {
@@ -264,7 +264,7 @@ class TimersTest {
     }
 
     @Test
-    void persistentKeepaliveContinuesForEverWithoutAnswers() {
+    void persistentKeepaliveContinuesWithoutReplies() {
         TestPair fresh = new TestPair();
         fresh.a.peer(fresh.b).setPersistentKeepalive(60, 0, fresh.a.outbox);
         fresh.a.drain();

@@ -90,7 +90,7 @@ class TransportTest {
     }
 
     @Test
-    void aPeerIsNotFollowedIntoTheTunnel() {
+    void peerDoesNotRoamToATunnelAddress() {
         Endpoint inner = Endpoint.of(IpAddress.parse("10.0.0.1"), 51820);
         b.device.avoid(inner.address()::equals);
         pair.sendFromA(1);
@@ -140,7 +140,7 @@ class TransportTest {
     }
 
     @Test
-    void ipv6TravelsInside() {
+    void carriesInnerIpv6() {
         byte[] packet = new byte[48];
         packet[0] = 0x60;
         packet[5] = 8;
@@ -185,7 +185,7 @@ class TransportTest {
     }
 
     @Test
-    void figuresCountEveryAuthenticatedDatagram() {
+    void countersIncludeEveryAuthenticatedDatagram() {
         TestPair fresh = new TestPair();
         fresh.sendFromA(1); // 84 bytes of packet are padded to 96
         fresh.deliver();
@@ -225,7 +225,7 @@ class TransportTest {
     }
 
     @Test
-    void stagedPacketsAsLongAsAllowedArrive() {
+    void stagedPacketsOfMaximumLengthArrive() {
         TestPair fresh = new TestPair();
         for (int i = 0; i < 20; i++) {
             fresh.a.send(TestNode.ip("10.0.0.1", "10.0.0.2", 65535, i));

@@ -23,7 +23,7 @@ final class TrieNodeTest {
     private final Random random = new Random(7);
 
     @Test
-    void keepsNoNodeThatCarriesNothing() {
+    void keepsNoRedundantNode() {
         Set<IpPrefix> prefixes = new LinkedHashSet<>();
         while (prefixes.size() < 500) {
             IpAddress address = IpAddress.v6(random.nextLong() & 0xff, random.nextLong());

@@ -17,7 +17,7 @@ final class X25519Test {
     private final byte[] shared = new byte[32];
 
     @Test
-    void answersTheKnownVectors() {
+    void matchesTheKnownVectors() {
         for (Vectors.Vector vector : Vectors.read("x25519.txt")) {
             assertTrue(x25519.agree(vector.bytes("private"), vector.bytes("public"), shared));
             assertArrayEquals(vector.bytes("shared"), shared);
@@ -54,8 +54,8 @@ final class X25519Test {
                 x25519.publicKey(alice).toHex());
     }
 
-    /// The points of order 1, 2, 4 and 8 and their non-canonical twins, as listed for contributory
-    /// behaviour at cr.yp.to/ecdh.html.
+    /// The points of order 1, 2, 4 and 8 and their non-canonical encodings, as listed for
+    /// contributory behaviour at cr.yp.to/ecdh.html.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -93,6 +93,6 @@ final class X25519Test {
     @Test
     void worksAgainAfterARefusal() {
         assertFalse(x25519.agree(new byte[32], new byte[32], shared));
-        answersTheKnownVectors();
+        matchesTheKnownVectors();
     }
 }

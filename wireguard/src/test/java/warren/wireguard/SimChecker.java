@@ -9,10 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Observes a whole simulation and throws if the protocol breaks a promise. Packets arrive at most
-/// once, unaltered, and where they were sent. No key is used after its time, and no nonce twice.
-/// Handshakes do not begin too often. Indices do not leak.
-final class SimWitness {
+/// Observes a whole simulation and throws if the protocol violates an invariant. Packets arrive at
+/// most once, unaltered, and where they were sent. No key is used after it expires, and no nonce
+/// twice. Handshakes do not begin too often. Indices do not leak.
+final class SimChecker {
     private static final int HEADER = IpHeader.V4_LENGTH;
 
     /// An inner packet in flight. Its number determines its content.
@@ -33,9 +33,9 @@ final class SimWitness {
     private record Direction(SimNode receiver, int index) {}
 
     private static final class Session {
-        static final long UNBORN = Long.MIN_VALUE;
-        long senderBornNanos = UNBORN;
-        long receiverBornNanos = UNBORN;
+        static final long NO_KEYS = Long.MIN_VALUE;
+        long senderKeyedNanos = NO_KEYS;
+        long receiverKeyedNanos = NO_KEYS;
         long nextCounter;
     }
 
@@ -50,7 +50,7 @@ final class SimWitness {
     private int initiations;
     private int datagrams;
 
-    SimWitness(SimNetwork network) {
+    SimChecker(SimNetwork network) {
         this.network = network;
     }
 
@@ -61,7 +61,7 @@ final class SimWitness {
         from.sendInner(packet(number));
     }
 
-    // --- questions
+    // --- queries
 
     int initiations() {
         return initiations;
@@ -105,8 +105,8 @@ final class SimWitness {
             case MessageLayout.TYPE_RESPONSE -> {
                 int senderIndex = message.getInt(4);
                 int receiverIndex = message.getInt(8);
-                session(to, receiverIndex).senderBornNanos = network.now();
-                session(from, senderIndex).receiverBornNanos = network.now();
+                session(to, receiverIndex).senderKeyedNanos = network.now();
+                session(from, senderIndex).receiverKeyedNanos = network.now();
             }
             case MessageLayout.TYPE_TRANSPORT -> checkTransport(from, to, message);
             default -> check(message.getInt(0) == MessageLayout.TYPE_COOKIE_REPLY, "type");
@@ -137,14 +137,14 @@ final class SimWitness {
         original.delivered = true;
         lastDelivery.put(new Pair(original.from, at), network.now());
         Session session = session(at, message(datagram).getInt(4));
-        long age = network.now() - session.receiverBornNanos;
+        long age = network.now() - session.receiverKeyedNanos;
         check(age < ProtocolConstants.REJECT_AFTER_TIME, "received with a key " + age + " ns old");
     }
 
     void ticked(SimNode node) {
         int peers = network.nodes.size() - 1;
         int indices = node.device().indices().size();
-        // three slots, the heard and the superseded session, one handshake
+        // three slots, the last received and the superseded session, one handshake
         check(indices <= 6 * peers, node + " holds " + indices + " indices");
     }
 
@@ -160,19 +160,19 @@ final class SimWitness {
 
     private void checkTransport(SimNode from, SimNode to, ByteBuffer message) {
         Session session = session(to, message.getInt(4));
-        check(session.senderBornNanos != Session.UNBORN, from + " sends before it has keys");
-        long age = network.now() - session.senderBornNanos;
+        check(session.senderKeyedNanos != Session.NO_KEYS, from + " sends before it has keys");
+        long age = network.now() - session.senderKeyedNanos;
         check(age < ProtocolConstants.REJECT_AFTER_TIME, "sent with a key " + age + " ns old");
         check(message.getLong(8) == session.nextCounter++, "a counter left out or used twice");
     }
 
     private void born(SimNode receiver, int index, boolean sender) {
         Session session = session(receiver, index);
-        if (sender && session.senderBornNanos == Session.UNBORN) {
-            session.senderBornNanos = network.now();
+        if (sender && session.senderKeyedNanos == Session.NO_KEYS) {
+            session.senderKeyedNanos = network.now();
         }
-        if (!sender && session.receiverBornNanos == Session.UNBORN) {
-            session.receiverBornNanos = network.now();
+        if (!sender && session.receiverKeyedNanos == Session.NO_KEYS) {
+            session.receiverKeyedNanos = network.now();
         }
     }
 
@@ -180,8 +180,8 @@ final class SimWitness {
         return sessions.computeIfAbsent(new Direction(receiver, index), _ -> new Session());
     }
 
-    private void check(boolean promise, String broken) {
-        if (!promise) {
+    private void check(boolean invariant, String broken) {
+        if (!invariant) {
             throw new AssertionError("at " + network.now() / 1e9 + " s: " + broken);
         }
     }
