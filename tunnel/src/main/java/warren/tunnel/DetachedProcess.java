@@ -25,7 +25,7 @@ import warren.linux.errno.ErrnoException;
 /// -f IFACE` or `warren relay`. It reports on its standard output that it is ready, or why it
 /// failed. Thread-safe.
 public final class DetachedProcess {
-    /// Set for the process left behind: it reports on its standard output.
+    /// Set for the background process: it reports on its standard output.
     public static final String REPORT_VARIABLE = "WARREN_TUNNEL_REPORT";
 
     /// The alias that the interface gets before the socket appears (`ip link set … alias`).
@@ -50,7 +50,7 @@ public final class DetachedProcess {
     /// @param command its whole command line
     /// @param name what messages call it
     /// @param variables to add to its environment
-    /// @param errors takes its error output, for as long as it runs
+    /// @param errors receives its standard error, for as long as it runs
     public static DetachedProcess start(
             List<String> command,
             String name,
@@ -65,7 +65,7 @@ public final class DetachedProcess {
         return of(name, builder.start());
     }
 
-    /// Follows a process that was started with [#REPORT_VARIABLE] in some other way.
+    /// Tracks a process that was started with [#REPORT_VARIABLE] in some other way.
     public static DetachedProcess of(String name, Process process) {
         DetachedProcess started = new DetachedProcess(name, process);
         Thread.ofVirtual().start(started::listen);
@@ -95,7 +95,7 @@ public final class DetachedProcess {
             report.complete(name + ": " + NativeCrash.describe(process.waitFor(), banner));
         } catch (IOException | UncheckedIOException e) {
             report.completeExceptionally(e);
-        } catch (InterruptedException _) { // nobody else knows this thread
+        } catch (InterruptedException _) { // no other code can interrupt this thread
             Thread.currentThread().interrupt();
         }
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /// Recognises and describes the crash of a child JVM.
 final class NativeCrash {
-    /// By exit code, which is 128 plus the signal. A JVM that catches a fault ends with `abort`.
+    /// By exit code, which is 128 plus the signal. A JVM that catches a fault exits with `abort`.
     private static final Map<Integer, String> SIGNALS =
             Map.of(
                     132, "SIGILL", 133, "SIGTRAP", 134, "SIGABRT", 135, "SIGBUS", 136, "SIGFPE",
@@ -25,7 +25,7 @@ final class NativeCrash {
         return SIGNALS.containsKey(exitCode);
     }
 
-    /// How a process ended, in one line.
+    /// How a process exited, in one line.
     ///
     /// @param banner what the JVM printed about a fatal error, if anything
     static String describe(int exitCode, List<String> banner) {

@@ -10,8 +10,8 @@ import warren.linux.udp.UdpPort;
 import warren.tunnel.relay.Relay;
 import warren.tunnel.relay.RelayOptions;
 
-/// The process behind `warren relay`: runs until its file `members` is removed, or a signal comes.
-/// Started as a [DetachedProcess] it leaves the session and reports. `LOG_LEVEL` is as for
+/// The process behind `warren relay`: runs until its file `members` is removed, or a signal
+/// arrives. Started as a [DetachedProcess] it leaves the session and reports. `LOG_LEVEL` is as for
 /// [WireguardProcess].
 public final class RelayProcess {
     private RelayProcess() {}
@@ -26,7 +26,7 @@ public final class RelayProcess {
             TunnelLog.configure(System.getenv("LOG_LEVEL"), err);
             Standby standby = Standby.of(System.getenv());
             if (standby != null) {
-                boolean _ = isFree(options); // loads its classes before the gap
+                boolean _ = isFree(options); // preloads classes before the handover
                 standby.await(() -> isFree(options));
             }
             Relay.run(

@@ -19,7 +19,7 @@ final class TrainingTraffic {
     private static final int BURSTS = 48;
     private static final int FIRST_PORT = 40_000;
 
-    /// The end of an address outside the allowed IPs.
+    /// The low bits of an address outside the allowed IPs.
     private static final int UNROUTABLE = 0x200;
 
     private static final int ICMP = 1;

@@ -4,15 +4,15 @@ package warren.tunnel;
 import java.util.List;
 
 /// The JVM flags of a tunnel process: a small process that never grows. The launcher passes them to
-/// `warren wireguard`, and a detaching process to the one it starts.
+/// `warren wireguard`, and a process that daemonises passes them to its child.
 public final class TunnelJvm {
-    /// - `UseSerialGC`: no collector threads; the packet path makes no garbage, control little.
+    /// - `UseSerialGC`: no collector threads; only the control plane allocates, and little.
     /// - `Xms8m`, `Xmx64m`: a thousand peers need a few megabytes; packets live outside the heap.
     /// - `Xss512k`: a few threads with shallow stacks.
     /// - `ReservedCodeCacheSize`: a small program.
     /// - `UsePerfData` off: no file in `/tmp` that outlives a kill.
-    /// - `TrimNativeHeapInterval`, in milliseconds: returns the 20 MB that the compilers needed to
-    ///   the system. The packet path allocates nothing on the native heap.
+    /// - `TrimNativeHeapInterval`, in milliseconds: releases the 20 MB that the compilers used. The
+    ///   packet path allocates nothing on the native heap.
     /// - `AOTCompileEagerly`: compiles at startup, with C1, what the training run behind the AOT
     ///   cache had compiled. Without a cache it does nothing.
     /// - `UseOnStackReplacement` off, or every loop would be compiled twice. Loops that never

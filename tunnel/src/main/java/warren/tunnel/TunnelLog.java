@@ -9,11 +9,11 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// The tunnel process's log: one line per event on the standard error, in UTC. `wireguard-go`'s
+/// The tunnel process's log: one line per event on standard error, in UTC. `wireguard-go`'s
 /// variable sets the level. No state but the logger's level.
 ///
 /// The JDK's own formatter would load time zones, languages and patterns, which takes a tenth of a
-/// second at the start.
+/// second at startup.
 final class TunnelLog {
     /// A strong reference, since the log system forgets loggers without one.
     private static final Logger OURS = Logger.getLogger("warren");
@@ -29,8 +29,8 @@ final class TunnelLog {
         OURS.addHandler(new Lines(out));
     }
 
-    private static Level level(String wish) {
-        return switch (wish) {
+    private static Level level(String setting) {
+        return switch (setting) {
             case "verbose", "debug" -> Level.FINE;
             case "error" -> Level.SEVERE;
             case "silent" -> Level.OFF;

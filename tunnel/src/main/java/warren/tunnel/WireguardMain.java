@@ -5,7 +5,7 @@ package warren.tunnel;
 public final class WireguardMain {
     private WireguardMain() {}
 
-    /// Runs the tunnel and ends the process with its exit code.
+    /// Runs the tunnel and exits with its exit code.
     public static void main(String[] arguments) {
         int code = WireguardProcess.run(arguments, System.out, System.err);
         System.out.flush();

@@ -21,31 +21,30 @@ import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.uapi.UapiClient;
 
-/// The command `warren wireguard`, a drop-in for `wireguard-go`: makes a WireGuard interface and
-/// runs it until its socket is removed, its interface is deleted, or a signal comes.
+/// The command `warren wireguard`, a drop-in for `wireguard-go`: creates a WireGuard interface and
+/// runs it until its socket is removed, its interface is deleted, or a signal arrives.
 ///
 ///     warren wireguard [-f | --foreground] IFACE
 ///     warren wireguard --version
 ///
-/// Without `-f` it leaves a process of its own behind and returns once the interface is up.
+/// Without `-f` it starts a background process and returns once the interface is up.
 ///
 /// - `LOG_LEVEL`: `verbose` or `debug`, `error`, `silent`; otherwise changes of state are logged.
-///   The process left behind logs only if this is set, like `wireguard-go`.
+///   The background process logs only if this is set, like `wireguard-go`.
 /// - `WG_PROCESS_FOREGROUND`: `1` is `-f`.
-/// - `WARREN_LAUNCHER`: the command that starts the process left behind, followed by
+/// - `WARREN_LAUNCHER`: the command that starts the background process, followed by
 ///   `wireguard -f IFACE`; by default this process's Java command.
 /// - `WARREN_AEAD`: developer knob, unstable: `ipsec-mb`, `libcrypto` or `jce`.
 /// - `WARREN_AEAD_SKIP`: backends to leave out of the automatic choice; see [TunnelStarter].
 /// - `WARREN_OFFLOADS`: developer knob, unstable: `none`, or a list of `tso,uso,gso,gro,coalesce`.
 /// - `WARREN_QUEUES`: developer knob, unstable: threads in each direction, 1 to 32, or `shared` for
-///   one thread in all.
+///   one thread in total.
 public final class WireguardProcess {
     static final int DONE = 0;
     static final int FAILED = 1;
     static final int USAGE = 2;
 
-    /// The names that both the kernel and `wg-quick` accept. None of them leads to another
-    /// directory.
+    /// The names that both the kernel and `wg-quick` accept. None allows path traversal.
     private static final Pattern NAME = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9_=+.-]{1,15}");
 
     /// Even on a busy machine, a start does not take longer.
@@ -130,7 +129,7 @@ public final class WireguardProcess {
         if (standby != null) {
             WireguardTraining.warmUp(options);
             try (Rtnetlink rtnetlink = Rtnetlink.open()) {
-                Link _ = rtnetlink.link(options.name()); // loads its classes before the gap
+                Link _ = rtnetlink.link(options.name()); // preloads classes before the handover
                 standby.await(() -> rtnetlink.link(options.name()) == null);
             }
         }
@@ -150,13 +149,13 @@ public final class WireguardProcess {
                 .log(System.Logger.Level.INFO, "Tunnel stopped: {0}", reason.text);
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException _) { // a signal ended the device: the hook ends the process
+        } catch (IllegalStateException _) { // a signal stopped the device: the hook exits
             return DONE;
         }
         return reason == Shutdown.Reason.FAILED ? FAILED : DONE;
     }
 
-    /// Makes the interface and, if the agent asks for it, marks it at once: the agent must
+    /// Creates the interface and, if the agent asks for it, marks it at once: the agent must
     /// recognise its interface even if the agent restarts before the tunnel is ready.
     private Tun open(TunnelOptions options) throws IOException {
         Tun tun = Queues.open(options.name(), options.offloads(), options.queues());

@@ -32,10 +32,9 @@ import warren.wireguard.X25519;
 
 /// The training run that fills the AOT cache of the tunnel process, once per build. Two devices of
 /// this process send each other every kind of packet over loopback, so that the cache holds the
-/// classes of the start and of a handshake, and the JVM's profile of the packet loops.
+/// startup and handshake classes, and the JVM's profile of the packet loops.
 ///
-/// Needs no privileges: the devices are [TunPipe]s. It runs until the optimising compiler has
-/// finished the loops.
+/// Needs no privileges: the devices are [TunPipe]s. It runs until C2 has compiled the loops.
 public final class WireguardTraining {
     private static final int SECONDS = 4;
 
@@ -96,7 +95,7 @@ public final class WireguardTraining {
             long arrived = carry(right, left, end);
             other.join();
             if (arrived == 0 || !a.isRunning() || !b.isRunning()) {
-                throw new IOException("the devices carry nothing");
+                throw new IOException("no packet passed between the devices");
             }
         } finally {
             try (var files = Files.list(directory)) {
@@ -155,7 +154,7 @@ public final class WireguardTraining {
                 }
             }
         }
-        throw new IOException("the devices make no session");
+        throw new IOException("the devices established no session");
     }
 
     private static PrivateKey key(int seed) { // a fixed key: it protects nothing

@@ -24,8 +24,8 @@ import warren.tunnel.packet.InnerStream;
 import warren.wireguard.JceAead;
 
 /// Whole devices, with each backend and with each offload missing: one device delivers exactly what
-/// the other was given, except that segments may be joined. The other device always uses the JDK's
-/// cipher.
+/// the other was given, except that segments may be coalesced. The other device always uses the
+/// JDK's cipher.
 @Timeout(180)
 class ConformanceTest {
     private static final int ROUNDS = 24;
@@ -60,13 +60,13 @@ class ConformanceTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void oneDeviceDeliversWhatTheOtherWasGiven(String backend, String offloads) throws Exception {
-        try (Meddler wire = new Meddler(random);
+    void packetsArriveUnchanged(String backend, String offloads) throws Exception {
+        try (FaultyLink wire = new FaultyLink(random);
                 PipedPair pair = pair(backend, offloads, wire)) {
             for (int round = 0; round < ROUNDS; round++) {
-                List<PipedPair.Gift> gifts = gifts();
-                List<ByteBuffer> expected = packets(gifts);
-                List<byte[]> taken = pair.exchange(round % 2 == 0, gifts, expected::size);
+                List<PipedPair.Input> inputs = inputs();
+                List<ByteBuffer> expected = packets(inputs);
+                List<byte[]> taken = pair.exchange(round % 2 == 0, inputs, expected::size);
                 assertEquals(expected, sorted(taken), "seed " + seed + " round " + round);
             }
         }
@@ -75,26 +75,26 @@ class ConformanceTest {
     @ParameterizedTest
     @MethodSource("settings")
     void damagedMessagesDoNotAffectOthers(String backend, String offloads) throws Exception {
-        try (Meddler wire = new Meddler(random);
+        try (FaultyLink wire = new FaultyLink(random);
                 PipedPair pair = pair(backend, offloads, wire)) {
-            pair.exchange(true, List.of(PipedPair.Gift.whole(odd(100))), () -> 1);
-            wire.meddle();
+            pair.exchange(true, List.of(PipedPair.Input.whole(odd(100))), () -> 1);
+            wire.injectFaults();
             int given = 1;
             int arrived = 1;
             for (int round = 0; round < ROUNDS; round++) {
-                List<PipedPair.Gift> gifts = equalGifts();
-                given += gifts.size();
+                List<PipedPair.Input> inputs = equalInputs();
+                given += inputs.size();
                 int all = given;
                 int before = arrived;
                 List<byte[]> taken =
                         pair.exchange(
                                 round % 2 == 0,
-                                gifts,
+                                inputs,
                                 () ->
                                         wire.seen() < all
                                                 ? Integer.MAX_VALUE
                                                 : all - wire.corrupted() - before);
-                List<ByteBuffer> known = packets(gifts);
+                List<ByteBuffer> known = packets(inputs);
                 for (ByteBuffer packet : sorted(taken)) {
                     assertTrue(known.remove(packet), "changed or twice: seed " + seed);
                 }
@@ -105,38 +105,38 @@ class ConformanceTest {
         }
     }
 
-    private PipedPair pair(String backend, String offloads, Meddler wire) throws Exception {
+    private PipedPair pair(String backend, String offloads, FaultyLink wire) throws Exception {
         return new PipedPair(
                 directory, Backends.of(backend), new JceAead(), Offloads.wanted(offloads), wire);
     }
 
-    /// As many packets as fit into a pipe, or one that is split and joined again.
-    private List<PipedPair.Gift> gifts() {
-        List<PipedPair.Gift> gifts = new ArrayList<>();
+    /// As many packets as fit into a pipe, or one that is segmented and coalesced again.
+    private List<PipedPair.Input> inputs() {
+        List<PipedPair.Input> inputs = new ArrayList<>();
         int packets = 0;
         int bytes = 0;
         while (true) {
-            PipedPair.Gift gift = random.nextInt(4) == 0 ? split() : PipedPair.Gift.whole(odd());
-            packets += gift.packets().size();
-            bytes += gift.frame().length;
+            PipedPair.Input input = random.nextInt(4) == 0 ? split() : PipedPair.Input.whole(odd());
+            packets += input.packets().size();
+            bytes += input.frame().length;
             if (packets > PipedPair.PACKETS_MAX || bytes > ROUND_BYTES) {
-                return gifts.isEmpty() ? List.of(PipedPair.Gift.whole(odd(JUMBO))) : gifts;
+                return inputs.isEmpty() ? List.of(PipedPair.Input.whole(odd(JUMBO))) : inputs;
             }
-            gifts.add(gift);
+            inputs.add(input);
         }
     }
 
-    private List<PipedPair.Gift> equalGifts() {
+    private List<PipedPair.Input> equalInputs() {
         int length = 100 + random.nextInt(1320);
-        List<PipedPair.Gift> gifts = new ArrayList<>();
+        List<PipedPair.Input> inputs = new ArrayList<>();
         for (int i = 0; i < PipedPair.PACKETS_MAX / 2; i++) {
-            gifts.add(PipedPair.Gift.whole(odd(length)));
+            inputs.add(PipedPair.Input.whole(odd(length)));
         }
-        return gifts;
+        return inputs;
     }
 
     /// A packet as a kernel with segmentation offload hands it over.
-    private PipedPair.Gift split() {
+    private PipedPair.Input split() {
         InnerStream stream = InnerStream.random(random);
         stream.port = random.nextInt(65_536);
         int size = 100 + random.nextInt(1200);
@@ -159,7 +159,7 @@ class ConformanceTest {
                 size,
                 stream.start(),
                 stream.checksum());
-        return new PipedPair.Gift(frame, stream.split(payload, size));
+        return new PipedPair.Input(frame, stream.split(payload, size));
     }
 
     private byte[] odd() {
@@ -186,8 +186,8 @@ class ConformanceTest {
         return packet;
     }
 
-    private static List<ByteBuffer> packets(List<PipedPair.Gift> gifts) {
-        return sorted(gifts.stream().flatMap(gift -> gift.packets().stream()).toList());
+    private static List<ByteBuffer> packets(List<PipedPair.Input> inputs) {
+        return sorted(inputs.stream().flatMap(input -> input.packets().stream()).toList());
     }
 
     private static List<ByteBuffer> sorted(List<byte[]> packets) {

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /// A hostile neighbour: sends datagrams that a WireGuard device must ignore. Arguments: address,
-/// port, how many, a seed, and a capture of genuine datagrams to replay and to damage. Without a
+/// port, how many, a seed, and a capture of valid datagrams to replay and to corrupt. Without a
 /// capture, all are initiations from unknown peers.
 final class DatagramFlood {
     /// Slow enough that the receiver's socket buffer does not overflow, which would hide what is
@@ -25,18 +25,18 @@ final class DatagramFlood {
     private static final long PAUSE_NANOS = 2_000_000;
 
     private final Random random;
-    private final List<Capture.Datagram> genuine;
+    private final List<Capture.Datagram> captured;
 
-    private DatagramFlood(long seed, List<Capture.Datagram> genuine) {
+    private DatagramFlood(long seed, List<Capture.Datagram> captured) {
         this.random = new Random(seed);
-        this.genuine = genuine;
+        this.captured = captured;
     }
 
     public static void main(String[] args) throws Exception {
         InetSocketAddress target = new InetSocketAddress(args[0], Integer.parseInt(args[1]));
-        List<Capture.Datagram> genuine =
+        List<Capture.Datagram> captured =
                 args.length < 5 ? List.of() : Capture.read(Path.of(args[4])).datagrams();
-        DatagramFlood flood = new DatagramFlood(Long.parseLong(args[3]), genuine);
+        DatagramFlood flood = new DatagramFlood(Long.parseLong(args[3]), captured);
         List<DatagramChannel> channels = new ArrayList<>();
         try {
             for (int i = 0; i < SOURCES; i++) {
@@ -56,7 +56,7 @@ final class DatagramFlood {
     }
 
     private byte[] datagram() {
-        if (genuine.isEmpty()) {
+        if (captured.isEmpty()) {
             byte[] initiation = Arrays.copyOf(new byte[] {1, 0, 0, 0}, 148);
             System.arraycopy(noise(144), 0, initiation, 4, 144);
             return initiation;
@@ -65,9 +65,9 @@ final class DatagramFlood {
             case 0 -> noise(random.nextInt(200));
             case 1 -> typed(noise(random.nextInt(3000)));
             case 2 -> typed(noise(new int[] {148, 92, 64, 32, 31, 16}[random.nextInt(6)]));
-            case 3 -> genuine();
-            case 4 -> truncated(genuine());
-            default -> damaged(genuine());
+            case 3 -> captured();
+            case 4 -> truncated(captured());
+            default -> damaged(captured());
         };
     }
 
@@ -85,8 +85,8 @@ final class DatagramFlood {
         return bytes;
     }
 
-    private byte[] genuine() {
-        return genuine.get(random.nextInt(genuine.size())).payload().clone();
+    private byte[] captured() {
+        return captured.get(random.nextInt(captured.size())).payload().clone();
     }
 
     private byte[] truncated(byte[] bytes) {

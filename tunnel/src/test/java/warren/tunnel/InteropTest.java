@@ -44,7 +44,7 @@ class InteropTest {
 
     @ParameterizedTest
     @CsvSource({"4,10.9.0", "4,fd09:", "6,10.9.0", "6,fd09:"})
-    void eitherSideOpensTheConversation(int underlay, String inner) throws Exception {
+    void eitherSideCanInitiate(int underlay, String inner) throws Exception {
         String dot = inner.endsWith(":") ? ":" : ".";
         forgetSessions(underlay);
         ping(pair.a, inner + dot + 2);
@@ -54,7 +54,7 @@ class InteropTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1280, 1420, 9000})
-    void streamsOfAnyInnerMtuArriveWhole(int mtu) throws Exception {
+    void streamsArriveIntactAtAnyInnerMtu(int mtu) throws Exception {
         forgetSessions(4);
         pair.mtu(mtu);
         try {
@@ -69,7 +69,7 @@ class InteropTest {
     }
 
     @Test
-    void anInnerMtuBeyondTheUnderlaysIsCarriedInFragments() throws Exception {
+    void innerMtuAboveUnderlayMtuIsFragmented() throws Exception {
         forgetSessions(4);
         pair.mtu(9000);
         pair.a.run("ip link set wtnu mtu 1500");
@@ -99,7 +99,7 @@ class InteropTest {
     }
 
     @Test
-    void aWrongPresharedKeyKeepsThePeerOutUntilItIsRight() throws Exception {
+    void wrongPresharedKeyBlocksPeerUntilCorrected() throws Exception {
         String key = pair.a.run("wg genpsk");
         Path psk = pair.a.file("psk", key);
         forgetSessions(4);
@@ -118,14 +118,14 @@ class InteropTest {
         forgetSessions(4);
         pair.a.run("wg set wtn0 peer " + pair.publicB + " remove");
         assertFalse(pair.b.succeeds("ping", "-c", "1", "-W", "1", "10.9.0.1"));
-        String stranger = pair.a.run("sh", "-c", "wg genkey | wg pubkey").strip();
-        TestPair.peer(pair.a, stranger, TestPair.endpoint(4, 2), "10.9.0.2/32");
+        String unknownKey = pair.a.run("sh", "-c", "wg genkey | wg pubkey").strip();
+        TestPair.peer(pair.a, unknownKey, TestPair.endpoint(4, 2), "10.9.0.2/32");
         assertFalse(pair.a.succeeds("ping", "-c", "1", "-W", "1", "10.9.0.2"));
-        pair.a.run("wg set wtn0 peer " + stranger + " remove");
+        pair.a.run("wg set wtn0 peer " + unknownKey + " remove");
     }
 
     @Test
-    void aPeerThatMovesIsFollowed() throws Exception {
+    void followsARoamingPeer() throws Exception {
         forgetSessions(4);
         ping(pair.b, "10.9.0.1");
         pair.b.run("ip addr del 192.0.2.2/24 dev wtnu");
@@ -149,7 +149,7 @@ class InteropTest {
     }
 
     @Test
-    void thePeerFollowsOurMove() throws Exception {
+    void peerFollowsOurRoaming() throws Exception {
         forgetSessions(4);
         ping(pair.a, "10.9.0.2");
         pair.a.run("ip addr del 192.0.2.1/24 dev wtnu");
@@ -177,7 +177,7 @@ class InteropTest {
     }
 
     @Test
-    void aFirewallThatRefusesOurDatagramsIsSurvived() throws Exception {
+    void survivesAFirewallRejectingOurDatagrams() throws Exception {
         forgetSessions(4);
         ping(pair.a, "10.9.0.2");
         pair.a.run("nft add table inet wtn");
@@ -192,7 +192,7 @@ class InteropTest {
     }
 
     @Test
-    void aPeerStaysReachableWhileStrangersFloodUs() throws Exception {
+    void peerStaysReachableDuringAFlood() throws Exception {
         pair.a.run("wg set wtn0 peer " + pair.publicB + " remove");
         long before = receivedDatagrams();
         Process flood =

@@ -19,7 +19,7 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.linux.namespace.NetworkNamespace;
 
-/// The laboratory's routers are of the kinds that they claim to be.
+/// The lab's NAT routers behave as their declared types.
 @Tag("root")
 @Timeout(120)
 class NatTest {
@@ -28,9 +28,9 @@ class NatTest {
     @AutoClose private final Lan internet = new Lan();
     @AutoClose private final Lan home = new Lan(1);
 
-    /// @param ports how many ports outside one port inside gets for two destinations
-    /// @param letsIn who may answer a datagram to the first: from the port that it went to, from
-    ///     another port, from another address
+    /// @param ports how many external ports one internal port gets for two destinations
+    /// @param accepts which replies to the first pass the filter: from the port that it went to,
+    ///     from another port, from another address
     @ParameterizedTest
     @CsvSource({
         "PORT_RESTRICTED, 1, true false false",
@@ -38,7 +38,7 @@ class NatTest {
         "ADDRESS_RESTRICTED, 1, true true false",
         "FULL_CONE, 1, true true true"
     })
-    void eachKindMapsAndFiltersAsItsNameSays(Nat kind, int ports, String letsIn) throws Exception {
+    void eachNatTypeMapsAndFiltersCorrectly(Nat kind, int ports, String accepts) throws Exception {
         Machine inside = home.machine("inside", 2);
         Machine first = internet.machine("first", 1);
         Machine second = internet.machine("second", 2);
@@ -48,17 +48,17 @@ class NatTest {
                 DatagramSocket asked = socket(first, PORT);
                 DatagramSocket alsoAsked = socket(second, PORT);
                 DatagramSocket otherPort = socket(first, PORT + 1);
-                DatagramSocket stranger = socket(third, PORT)) {
+                DatagramSocket otherHost = socket(third, PORT)) {
             InetSocketAddress seen = send(ours, "10.9.0.1", asked);
             InetSocketAddress seenBySecond = send(ours, "10.9.0.2", alsoAsked);
             assertEquals("10.9.0.11", seen.getAddress().getHostAddress());
             assertEquals(ports, List.of(seen, seenBySecond).stream().distinct().count());
             StringBuilder arrived = new StringBuilder();
-            for (DatagramSocket from : List.of(asked, otherPort, stranger)) {
+            for (DatagramSocket from : List.of(asked, otherPort, otherHost)) {
                 from.send(new DatagramPacket(new byte[1], 1, seen));
                 arrived.append(arrived.isEmpty() ? "" : " ").append(receive(ours) != null);
             }
-            assertEquals(letsIn, arrived.toString());
+            assertEquals(accepts, arrived.toString());
         }
     }
 
@@ -68,7 +68,7 @@ class NatTest {
         }
     }
 
-    /// Sends a datagram, and returns from where the receiver sees it come.
+    /// Sends a datagram, and returns the source address that the receiver sees.
     private static InetSocketAddress send(DatagramSocket from, String address, DatagramSocket to)
             throws IOException {
         var destination = new InetSocketAddress(address, to.getLocalPort());

@@ -22,7 +22,7 @@ class OffloadsTest {
     private static final String ALL = "tso,uso,gso,gro,coalesce";
 
     @Test
-    void theWishIsReadStrictly() {
+    void settingIsParsedStrictly() {
         assertEquals(Offloads.ALL, Offloads.wanted(null));
         assertEquals(Offloads.ALL, Offloads.wanted(ALL));
         assertEquals("none", Offloads.wanted("none").toString());
@@ -38,7 +38,7 @@ class OffloadsTest {
     @Tag("root")
     @Tag("long")
     @Timeout(120)
-    void streamsArriveWholeWith(String offloads) throws Exception {
+    void streamsArriveIntactWithOffloads(String offloads) throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL, Offloads.VARIABLE + "=" + offloads);
             pair.b.startWireguardGo(TestPair.TUNNEL);
@@ -58,7 +58,7 @@ class OffloadsTest {
     @Tag("root")
     @Tag("long")
     @Timeout(120)
-    void streamsArriveWholeWithTheBackend(String backend) throws Exception {
+    void streamsArriveIntactWithBackend(String backend) throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL, AeadChoice.VARIABLE + "=" + backend);
             pair.b.startWireguardGo(TestPair.TUNNEL);
@@ -73,7 +73,7 @@ class OffloadsTest {
     @ValueSource(ints = {1280, 9000})
     @Tag("root")
     @Timeout(120)
-    void twoOfOursUnderstandEachOther(int mtu) throws Exception {
+    void twoWarrenTunnelsInteroperate(int mtu) throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL, Queues.VARIABLE + "=shared");
             pair.b.startTunnel(TestPair.TUNNEL, Queues.VARIABLE + "=1");
@@ -86,7 +86,7 @@ class OffloadsTest {
     @Test
     @Tag("root")
     @Timeout(120)
-    void anUnderlayNarrowerThanTheTunnelCarriesStreamsInFragments() throws Exception {
+    void smallUnderlayMtuFragmentsStreams() throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL);
             pair.b.startTunnel(TestPair.TUNNEL);

@@ -29,7 +29,7 @@ import warren.tunnel.uapi.UapiClient;
 import warren.wireguard.Aead;
 import warren.wireguard.X25519;
 
-/// Two devices of this process, with pipes as TUN devices and a [Meddler] as the wire. So a test
+/// Two devices of this process, with pipes as TUN devices and a [FaultyLink] as the wire. So a test
 /// can compare the packets that one gets with those that the other delivers, byte by byte.
 ///
 /// A pipe holds ten packets; more are lost, as on any network. So [#exchange] never has more than
@@ -50,19 +50,19 @@ final class PipedPair implements AutoCloseable {
 
     /// A frame to give to a device, with its header, and the packets that it represents.
     @SuppressWarnings("ArrayRecordComponent") // never compared or printed
-    record Gift(byte[] frame, List<byte[]> packets) {
-        Gift {
+    record Input(byte[] frame, List<byte[]> packets) {
+        Input {
             packets = List.copyOf(packets);
         }
 
-        static Gift whole(byte[] packet) {
+        static Input whole(byte[] packet) {
             byte[] frame = new byte[VnetHeader.LENGTH + packet.length];
             System.arraycopy(packet, 0, frame, VnetHeader.LENGTH, packet.length);
-            return new Gift(frame, List.of(packet));
+            return new Input(frame, List.of(packet));
         }
     }
 
-    PipedPair(Path directory, Aead left, Aead right, Offloads offloads, Meddler wire)
+    PipedPair(Path directory, Aead left, Aead right, Offloads offloads, FaultyLink wire)
             throws IOException {
         this.directory = directory;
         this.left = start("left", left, offloads, leftPipe);
@@ -76,12 +76,12 @@ final class PipedPair implements AutoCloseable {
     /// Gives frames to one device, and reads from the other until `packets` have arrived.
     ///
     /// @param toRight the direction
-    List<byte[]> exchange(boolean toRight, List<Gift> gifts, IntSupplier packets)
+    List<byte[]> exchange(boolean toRight, List<Input> inputs, IntSupplier packets)
             throws InterruptedException {
-        for (Gift gift : gifts) {
-            MemorySegment.copy(gift.frame(), 0, frame, JAVA_BYTE, 0, gift.frame().length);
+        for (Input input : inputs) {
+            MemorySegment.copy(input.frame(), 0, frame, JAVA_BYTE, 0, input.frame().length);
             TunPipe pipe = toRight ? leftPipe : rightPipe;
-            Await.until("room", () -> pipe.give(frame, gift.frame().length));
+            Await.until("room", () -> pipe.give(frame, input.frame().length));
         }
         List<byte[]> taken = new ArrayList<>();
         Await.until(
@@ -122,7 +122,7 @@ final class PipedPair implements AutoCloseable {
         return UserspaceDevice.start(options, pipe::tun);
     }
 
-    private void configure(String name, int number, Meddler wire) throws IOException {
+    private void configure(String name, int number, FaultyLink wire) throws IOException {
         Endpoint endpoint = Endpoint.of(IpAddress.parse("127.0.0.1"), wire.port());
         PeerConfig peer =
                 PeerConfig.of(new X25519().publicKey(key(3 - number)))

@@ -64,14 +64,14 @@ class QueuesTest {
     private static final int SPOKES = 8;
     private static final int STREAMS = 8;
     private static final int STREAM_BYTES = 2 << 20;
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
     private static final String A = "wtnqa";
     private static final String B = "wtnqb";
 
     @TempDir Path directory;
 
     @Test
-    void theCoresDecideUnlessADeveloperDoes() {
+    void queueCountFollowsCoresUnlessOverridden() {
         assertEquals(1, Queues.wanted(null, 1));
         assertEquals(1, Queues.wanted(null, 3));
         assertEquals(2, Queues.wanted(null, 4));
@@ -117,7 +117,7 @@ class QueuesTest {
     @Test
     @Tag("root")
     @Timeout(120)
-    void everyFlowArrivesWholeAndInOrder() throws Exception {
+    void everyFlowArrivesIntactAndInOrder() throws Exception {
         try (PrivateNetwork left = PrivateNetwork.create("wtnq-left");
                 PrivateNetwork right = PrivateNetwork.create("wtnq-right")) {
             connect(left, right);
@@ -200,7 +200,7 @@ class QueuesTest {
     @Test
     @Tag("root")
     @Timeout(120)
-    void wireguardGoUnderstandsIt() throws Exception {
+    void interoperatesWithWireguardGo() throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL, Queues.VARIABLE + "=" + QUEUES);
             pair.b.startWireguardGo(TestPair.TUNNEL);
@@ -367,18 +367,18 @@ class QueuesTest {
                                     DatagramChannel.open()
                                             .setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20)
                                             .bind(to));
-            receiver.socket().setSoTimeout(PATIENCE_MILLIS);
+            receiver.socket().setSoTimeout(TIMEOUT_MILLIS);
             for (int i = 0; i < FLOWS; i++) {
                 PrivateNetwork left = lefts.get(i % lefts.size());
                 senders.add(left.call(() -> DatagramChannel.open().connect(to)));
             }
             for (int i = 0; i < lefts.size(); i++) {
-                greet(senders.get(i));
+                awaitHandshake(senders.get(i));
             }
         }
 
         /// Waits for the handshake, since later packets may overtake those that wait for it.
-        private void greet(DatagramChannel sender) throws IOException {
+        private void awaitHandshake(DatagramChannel sender) throws IOException {
             sender.write(ByteBuffer.allocate(1));
             receiver.socket().receive(new DatagramPacket(new byte[1], 1));
         }
@@ -424,7 +424,7 @@ class QueuesTest {
 
         private static byte[] packet(int flow, int sequence) {
             Random random = new Random((long) flow << 32 | sequence);
-            // Some in runs of equal sizes, which are joined on their way, and some single ones.
+            // Some in runs of equal sizes, which are coalesced in transit, and some single ones.
             int size = sequence % 3 == 0 ? random.nextInt(PAYLOAD_MAX) : PAYLOAD_MAX;
             byte[] bytes = new byte[MARK + size];
             random.nextBytes(bytes);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import warren.lab.Await;
 import warren.lab.Nat;
 
-/// Two tunnels behind symmetric NATs, which can reach each other through a relay alone.
+/// Two tunnels behind symmetric NATs, which can reach each other only through a relay.
 @Tag("root")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -79,7 +79,7 @@ class RelayTest {
     }
 
     @Test
-    void whoIsStruckOffTheListHearsNothingMore() {
+    void removedMemberReceivesNothing() {
         pair.admitOnlyA();
         Await.until("silence", () -> !pair.a.succeeds("ping", "-c1", "-W1", "10.50.0.2"));
         String received = pair.b.machine.sh(RECEIVED);
@@ -90,7 +90,7 @@ class RelayTest {
     }
 
     @Test
-    void aRelayEndsWithItsListAndADetachedOneSaysHowItStarted() throws Exception {
+    void relayExitsWithoutMembersFileAndReportsStartup() throws Exception {
         assertTrue(startDetached().contains("bind UDP port 51822"));
         pair.endRelay();
         assertEquals(0, pair.relaying.nsenter().waitFor());

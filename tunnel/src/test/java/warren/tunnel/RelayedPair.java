@@ -9,7 +9,7 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.Running;
 
-/// Two nodes behind NATs, with a tunnel `wtn0` to each other through a relay in the open.
+/// Two nodes behind NATs, with a tunnel `wtn0` to each other through a public relay.
 ///
 ///     a 10.1.0.2 ─ NAT 10.9.0.11 ─┐
 ///                                 ├─ relay 10.9.0.9
@@ -82,7 +82,7 @@ final class RelayedPair implements AutoCloseable {
                         .formatted(own, peer, other));
     }
 
-    /// Tells the relay who may use it, and where it sees them.
+    /// Gives the relay both members and their observed addresses.
     void admitBoth() {
         admit(member(publicA, 11) + member(publicB, 12));
     }
@@ -96,7 +96,7 @@ final class RelayedPair implements AutoCloseable {
         relay.sh("mv " + DIRECTORY + "/next " + DIRECTORY + "/members");
     }
 
-    /// The member's line, once a datagram of it has arrived.
+    /// The member's line, once a datagram from it has arrived.
     private String member(String key, int host) {
         Pattern pattern = Pattern.compile("10\\.9\\.0\\." + host + " \\. (\\d+)");
         String[] port = {""};
@@ -110,7 +110,7 @@ final class RelayedPair implements AutoCloseable {
         return key + " 10.9.0." + host + ":" + port[0] + "\n";
     }
 
-    /// Pings until an answer comes: the first handshakes may have met a relay that knew nobody.
+    /// Pings until a reply arrives: the first handshakes may have reached a relay with no members.
     void awaitPings() {
         Await.until("b answers", () -> a.succeeds("ping", "-c1", "-W1", "10.50.0.2"));
         b.run("ping -c 1 -W 5 10.50.0.1");

@@ -10,7 +10,7 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Machine;
 
-/// A machine with tunnels on it. What its programs log and read lies in its `/run`.
+/// A machine with tunnels on it. Its programs' logs and input files are in its `/run`.
 final class TestNode implements AutoCloseable {
     final Machine machine;
 
@@ -18,7 +18,7 @@ final class TestNode implements AutoCloseable {
         this(new Machine("tunnel"));
     }
 
-    /// @param machine ends with this
+    /// @param machine closed together with this node
     TestNode(Machine machine) {
         this.machine = machine;
     }

@@ -22,7 +22,7 @@ final class TestPair implements AutoCloseable {
     private final Path keyB;
     private int iperfPort = 5201;
 
-    /// The wire's MTU carries the largest tunnel packet of the tests whole.
+    /// The link's MTU fits the largest tunnel packet of the tests.
     TestPair() {
         keyA = a.file("a.key", a.run("wg genkey"));
         keyB = b.file("b.key", b.run("wg genkey"));

@@ -20,7 +20,7 @@ class TunnelJvmTest {
     /// The JVM silently ignores a pattern that a rename or a new JDK has left without a match.
     @ParameterizedTest
     @MethodSource("compileCommands")
-    void namesCodeThatExists(String flag) throws ClassNotFoundException {
+    void patternsMatchExistingCode(String flag) throws ClassNotFoundException {
         Matcher command = COMMAND.matcher(flag);
         assertTrue(command.matches());
         String type = command.group(1);

@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("root")
 @Timeout(120)
 class TunnelRoutesTest {
-    /// Far more than a few pings and handshakes need. A tunnel that carries itself exceeds it at
-    /// once.
-    private static final long LITTLE = 20_000;
+    /// Far more than a few pings and handshakes need. A routing loop exceeds it at once.
+    private static final long MAX_BYTES = 20_000;
 
     private TestPair pair;
 
@@ -37,14 +36,14 @@ class TunnelRoutesTest {
     /// If the outgoing interface has no global address, a host sends from any other that it has:
     /// the tunnel's.
     @Test
-    void aHostThatChangesItsAddressIsNotFollowedIntoTheTunnel() throws Exception {
+    void peerDoesNotRoamToATunnelAddress() throws Exception {
         pair.configure(6);
         ping(pair.b, "10.9.0.1");
         pair.b.run("ip -6 route add 2001:db8::1 dev wtnu");
         pair.b.run("ip addr del 2001:db8::2/64 dev wtnu");
         assertFalse(pair.b.succeeds("ping", "-c", "3", "-i", "0.2", "-W", "1", "10.9.0.1"));
         assertEquals("[2001:db8::2]:51820", endpointOfB());
-        assertTrue(sentToB() < LITTLE, () -> "sent " + sentToB());
+        assertTrue(sentToB() < MAX_BYTES, () -> "sent " + sentToB());
         pair.b.run("ip addr add 2001:db8::77/64 dev wtnu nodad");
         ping(pair.b, "10.9.0.1");
         assertEquals("[2001:db8::77]:51820", endpointOfB());
@@ -52,7 +51,7 @@ class TunnelRoutesTest {
 
     /// The allowed IPs then contain all addresses, the peer's endpoint too.
     @Test
-    void aPeerThatRoutesToTheInternetIsFollowed() throws Exception {
+    void defaultRoutePeerCanRoam() throws Exception {
         pair.configure(4);
         pair.a.run("wg set wtn0 fwmark 51820 peer " + pair.publicB + " allowed-ips 0.0.0.0/0");
         pair.a.run("ip route add default dev wtnu");
@@ -69,14 +68,14 @@ class TunnelRoutesTest {
     }
 
     @Test
-    void anEndpointBehindTheTunnelGetsNothingUntilTheRouteIsGone() throws Exception {
+    void endpointRoutedThroughTheTunnelGetsNothing() throws Exception {
         pair.configure(4);
         String allowed = " allowed-ips 10.9.0.2/32,fd09::2/128,192.0.2.2/32";
         pair.a.run("wg set wtn0 peer " + pair.publicB + allowed);
         ping(pair.a, "10.9.0.2");
         pair.a.run("ip route add 192.0.2.2 dev wtn0");
         assertFalse(pair.a.succeeds("ping", "-c", "3", "-i", "0.2", "-W", "1", "10.9.0.2"));
-        assertTrue(sentToB() < LITTLE, () -> "sent " + sentToB());
+        assertTrue(sentToB() < MAX_BYTES, () -> "sent " + sentToB());
         pair.a.run("ip route del 192.0.2.2 dev wtn0");
         ping(pair.a, "10.9.0.2");
         for (String own : List.of("10.9.0.1:51820", "[fd09::1]:51820")) {

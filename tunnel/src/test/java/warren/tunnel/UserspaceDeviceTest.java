@@ -59,7 +59,7 @@ class UserspaceDeviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shared", "1", "2"})
-    void packetLoopsMakeNoGarbageInTheSteadyState(String queues) throws Exception {
+    void packetLoopsDoNotAllocateInSteadyState(String queues) throws Exception {
         betweenDevices(
                 queues,
                 (left, right) -> {
@@ -103,7 +103,7 @@ class UserspaceDeviceTest {
     private void betweenDevices(String queues, Exchange exchange) throws Exception {
         try (PrivateNetwork left = PrivateNetwork.create("wtn-left");
                 PrivateNetwork right = PrivateNetwork.create("wtn-right")) {
-            cable(left, right);
+            connectByVeth(left, right);
             try (UserspaceDevice a = left.call(() -> device("wtnal", queues));
                     UserspaceDevice b = right.call(() -> device("wtnar", queues))) {
                 configure(left, "wtnal", 1);
@@ -133,7 +133,7 @@ class UserspaceDeviceTest {
         }
     }
 
-    private static void cable(PrivateNetwork left, PrivateNetwork right) throws Exception {
+    private static void connectByVeth(PrivateNetwork left, PrivateNetwork right) throws Exception {
         left.ip("link add wtnl type veth peer name wtnr netns " + right.threadId());
         left.ip("addr add 192.0.2.1/24 dev wtnl");
         right.ip("addr add 192.0.2.2/24 dev wtnr");

@@ -72,7 +72,7 @@ class WgToolTest {
     }
 
     @Test
-    void whatShowconfWritesSetconfReads() throws Exception {
+    void showconfRoundTripsThroughSetconf() throws Exception {
         String config = config(PEER, "10.1.0.0/16") + peerSection(OTHER, "10.2.0.0/16");
         node.run("wg", "setconf", "wtn0", node.file("two.conf", config).toString());
         Set<String> before = lines(node.run("wg showconf wtn0"));
@@ -85,7 +85,7 @@ class WgToolTest {
     }
 
     @Test
-    void addconfAddsAndSyncconfTakesAwayOnlyWhatIsNotListed() throws Exception {
+    void addconfAddsAndSyncconfRemovesOnlyUnlisted() throws Exception {
         node.run("wg", "setconf", "wtn0", node.file("one", config(PEER, "10.1.0.0/16")).toString());
         node.run(
                 "wg",
@@ -103,7 +103,7 @@ class WgToolTest {
     }
 
     @Test
-    void aPrefixMovesToThePeerThatGotItLast() throws Exception {
+    void prefixMovesToTheLastAssignedPeer() throws Exception {
         node.run("wg set wtn0 peer " + PEER + " allowed-ips 10.1.0.0/16,10.2.0.0/16");
         node.run("wg set wtn0 peer " + OTHER + " allowed-ips 10.1.0.0/16");
         assertEquals(
@@ -112,7 +112,7 @@ class WgToolTest {
     }
 
     @Test
-    void removeAndOffTakeThingsAway() throws Exception {
+    void removeAndOffClearSettings() throws Exception {
         Path psk = node.file("psk", PSK + "\n");
         node.run("wg set wtn0 fwmark 7 peer " + PEER + " preshared-key " + psk);
         node.run("wg set wtn0 fwmark off peer " + PEER + " preshared-key /dev/null");
@@ -139,7 +139,7 @@ class WgToolTest {
         node.run("ip link set wtn0 up");
         node.run("wg set wtn0 listen-port 51831");
         node.startTunnel("wtn1");
-        node.run("wg set wtn1 listen-port 51831"); // nobody knows yet: the interface is down
+        node.run("wg set wtn1 listen-port 51831"); // no error yet: the interface is down
         node.run("ip link set wtn1 up");
         Command.Result refused = node.attempt("wg", "set", "wtn1", "listen-port", "51831");
         assertEquals(1, refused.exit());
@@ -150,7 +150,7 @@ class WgToolTest {
     }
 
     @Test
-    void anUnknownPeerIsNotMadeByAnUpdate() throws Exception {
+    void updateDoesNotCreateAnUnknownPeer() throws Exception {
         String request =
                 "set=1\npublic_key="
                         + "ab".repeat(32)
@@ -178,7 +178,7 @@ class WgToolTest {
     }
 
     @Test
-    void wgQuickTakesOursForItsUserspaceImplementation() throws Exception {
+    void worksAsWgQuickUserspaceImplementation() throws Exception {
         String command = String.join(" ", TestNode.warren("\"$@\""));
         Path implementation = node.file("warren-wireguard", "#!/bin/sh\nexec " + command + "\n");
         node.run("chmod +x " + implementation);

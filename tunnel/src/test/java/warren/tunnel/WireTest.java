@@ -50,7 +50,7 @@ class WireTest {
     }
 
     @Test
-    void theFiguresOfWgShowAreTheBytesOnTheWire() throws Exception {
+    void wgShowCountersMatchTheWire() throws Exception {
         pair.b.startTunnel(TestPair.TUNNEL);
         pair.configure(4);
         // One at a time: after its first reply, ping no longer waits for slow ones.
@@ -69,7 +69,7 @@ class WireTest {
     }
 
     @Test
-    void nothingOfTheInnerPacketsIsReadableOutside() throws Exception {
+    void noPlaintextAppearsOnTheWire() throws Exception {
         pair.b.startTunnel(TestPair.TUNNEL);
         pair.configure(4);
         pair.a.run("ping -c 5 -i 0.1 -W 5 -p 5741524e 10.9.0.2");
@@ -111,7 +111,7 @@ class WireTest {
         pair.b.run("ping -c 3 -i 0.2 -W 10 10.9.0.1");
     }
 
-    /// The state that no stranger may change: all of `wg show dump` except our sent bytes, to which
+    /// The state that no attacker may change: all of `wg show dump` except our sent bytes, to which
     /// our own keepalives and cookie replies add.
     private List<String> steadyState() throws Exception {
         return pair.a

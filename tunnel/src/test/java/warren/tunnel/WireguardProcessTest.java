@@ -17,7 +17,7 @@ class WireguardProcessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-f", "--help", "wg0 wg1", "-f -f", "wg0 -x", "-f wg0 wg1"})
-    void answersWrongArgumentsWithOneLineOfUsage(String words) {
+    void wrongArgumentsPrintOneUsageLine(String words) {
         String[] args = words.isEmpty() ? new String[0] : words.split(" ", -1);
         assertEquals(WireguardProcess.USAGE, run(args));
         assertEquals(1, text(err).lines().count(), text(err));
@@ -27,13 +27,13 @@ class WireguardProcessTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"../wg0", "wg/0", "averyverylongname", ".", "..", "wg 0", "wg%d", "wgü"})
-    void refusesANameThatCannotBeAnInterfaces(String name) {
+    void refusesAnInvalidInterfaceName(String name) {
         assertEquals(WireguardProcess.USAGE, run("-f", name));
         assertEquals(1, text(err).lines().count(), text(err));
     }
 
     @Test
-    void saysItsVersion() {
+    void printsItsVersion() {
         assertEquals(WireguardProcess.DONE, run("--version"));
         assertTrue(text(out).startsWith("warren wireguard "), text(out));
     }

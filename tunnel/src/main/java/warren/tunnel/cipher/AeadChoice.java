@@ -12,8 +12,8 @@ import warren.linux.crypto.Libcrypto;
 import warren.wireguard.Aead;
 import warren.wireguard.JceAead;
 
-/// Chooses the backend that encrypts. If the host has both libIPSec_MB and libcrypto, a trial finds
-/// the cheaper one on this processor; if it has one, that one; else the JDK's. No state.
+/// Chooses the backend that encrypts. If the host has both libIPSec_MB and libcrypto, a benchmark
+/// finds the faster one on this processor; if it has one, that one; else the JDK's. No state.
 public final class AeadChoice {
     private static final System.Logger LOG = System.getLogger(AeadChoice.class.getName());
 
@@ -28,36 +28,36 @@ public final class AeadChoice {
 
     private AeadChoice() {}
 
-    /// @param wish the value of [#VARIABLE]; null for none
-    /// @throws IllegalArgumentException if the wish is unknown or its library is missing
-    public static Aead choose(@Nullable String wish) {
-        if (wish == null) {
-            return cheapest(
-                    List.of(System.getenv().getOrDefault(SKIP_VARIABLE, "").split(",", -1)));
+    /// @param setting the value of [#VARIABLE]; null for none
+    /// @throws IllegalArgumentException if the setting is unknown or its library is missing
+    public static Aead choose(@Nullable String setting) {
+        if (setting == null) {
+            return fastest(List.of(System.getenv().getOrDefault(SKIP_VARIABLE, "").split(",", -1)));
         }
-        return switch (wish) {
+        return switch (setting) {
             case "jce" -> new JceAead();
             case "libcrypto" ->
                     libcrypto()
                             .orElseThrow(
-                                    () -> missing(wish, "no libcrypto with ChaCha20-Poly1305"));
+                                    () -> missing(setting, "no libcrypto with ChaCha20-Poly1305"));
             case "ipsec-mb" ->
                     ipsecMb()
                             .orElseThrow(
-                                    () -> missing(wish, "no libIPSec_MB of version 1.3 to 2.x"));
+                                    () -> missing(setting, "no libIPSec_MB of version 1.3 to 2.x"));
             default ->
                     throw new IllegalArgumentException(
-                            VARIABLE + "=" + wish + ": not one of ipsec-mb, libcrypto, jce");
+                            VARIABLE + "=" + setting + ": not one of ipsec-mb, libcrypto, jce");
         };
     }
 
-    private static IllegalArgumentException missing(String wish, String what) {
-        return new IllegalArgumentException(VARIABLE + "=" + wish + ": there is " + what + " here");
+    private static IllegalArgumentException missing(String setting, String what) {
+        return new IllegalArgumentException(
+                VARIABLE + "=" + setting + ": there is " + what + " here");
     }
 
-    private static Aead cheapest(List<String> skipped) {
+    private static Aead fastest(List<String> skipped) {
         Aead usual = attempt("libcrypto", skipped, AeadChoice::libcrypto).orElseGet(JceAead::new);
-        return attempt("ipsec-mb", skipped, () -> ipsecMb().map(burst -> cheaper(burst, usual)))
+        return attempt("ipsec-mb", skipped, () -> ipsecMb().map(burst -> faster(burst, usual)))
                 .orElse(usual);
     }
 
@@ -79,14 +79,14 @@ public final class AeadChoice {
         }
     }
 
-    private static Aead cheaper(Aead burst, Aead usual) {
+    private static Aead faster(Aead burst, Aead usual) {
         return switch (AeadTrial.compare(burst, usual)) {
             case FIRST -> burst;
             case SECOND -> usual;
             case DISAGREE -> {
                 LOG.log(
                         Level.ERROR,
-                        "Encryption by {0} differs from {1}: stays off",
+                        "Cipher backend {0} is disabled: it disagrees with {1}",
                         burst.name(),
                         usual.name());
                 yield usual;

@@ -6,12 +6,12 @@ import java.lang.foreign.Arena;
 import warren.wireguard.Aead;
 import warren.wireguard.PacketBatch;
 
-/// Finds out at the start which of two backends is cheaper on this processor, and whether they
+/// Measures at startup which of two backends is faster on this processor, and checks that they
 /// agree. Each backend opens what the other sealed: a few large packets and a few small ones.
 ///
-/// Only the difference between the two sizes counts: the price of a byte. At the start Java code is
+/// Only the difference between the two sizes counts: the per-byte cost. At startup Java code is
 /// still interpreted, so the code around the cipher would cost more than the cipher. Takes two
-/// milliseconds. The cheapest round counts, because a starting process is often interrupted.
+/// milliseconds. The fastest round counts, because a starting process is often interrupted.
 final class AeadTrial {
     private static final System.Logger LOG = System.getLogger(AeadTrial.class.getName());
     private static final int ROUNDS = 16;
@@ -35,13 +35,12 @@ final class AeadTrial {
         /// The first backend, which works in batches.
         FIRST,
         SECOND,
-        /// One of them computes wrongly.
+        /// One of them gives wrong results.
         DISAGREE
     }
 
-    /// @param first works in batches, so a packet costs it less beside its bytes; it may therefore
-    ///     take half more time for the bytes. libcrypto's calls take as long as half of a full
-    ///     packet's bytes
+    /// @param first works in batches, so its per-packet overhead is lower and its per-byte cost may
+    ///     be 50% higher. libcrypto's call overhead is half the per-byte cost of a full packet
     static Outcome compare(Aead first, Aead second) {
         byte[] key = new byte[32];
         try (Arena arena = Arena.ofConfined();
@@ -69,7 +68,7 @@ final class AeadTrial {
         long secondBytes = least[2] - least[3];
         LOG.log(
                 Level.DEBUG,
-                "Encryption was tried: bytes={0} first={1}ns second={2}ns",
+                "Cipher benchmark: bytes={0} first={1}ns second={2}ns",
                 LARGE - SMALL,
                 firstBytes,
                 secondBytes);

@@ -24,8 +24,7 @@ import warren.wireguard.Outbox;
 import warren.wireguard.Peer;
 
 /// Changes a device at run time, because of UAPI requests, the state of its interface, and timers.
-/// All changes take turns under one lock, which the packet loops do not take for packets.
-/// Thread-safe.
+/// All changes hold one lock, which the packet loops do not take for packets. Thread-safe.
 ///
 /// | interface | sockets | device |
 /// |-----------|---------|--------|
@@ -58,11 +57,11 @@ final class DeviceControl implements UapiTarget {
     private int mark;
 
     /// Whether the timer's thread must bind the port. Sockets belong to the network namespace of
-    /// the thread that makes them, and the threads that serve requests may be in another one.
+    /// the thread that creates them, and the threads that serve requests may be in another one.
     @GuardedBy("lock")
     private boolean reserving;
 
-    /// Whether the timer's thread must check whether endpoints lie inside the tunnel.
+    /// Whether the timer's thread must check whether endpoints are routed through the tunnel.
     @GuardedBy("lock")
     private boolean checking;
 
@@ -115,7 +114,7 @@ final class DeviceControl implements UapiTarget {
     @Override
     public int apply(List<UapiLine> lines) {
         synchronized (lock) {
-            // after `ip link set up` and then a port, the request gets the port's error
+            // so that setting the port right after `ip link set up` returns the bind error
             followInterface();
             PeerCursor cursor = new PeerCursor();
             try {
@@ -169,8 +168,8 @@ final class DeviceControl implements UapiTarget {
     }
 
     /// Call it when routes, rules or addresses have changed. Routing then chooses the source
-    /// addresses anew, until the next datagram from a peer sets one again. The timer's thread soon
-    /// checks which endpoints lie inside the tunnel now.
+    /// addresses again, until the next datagram from a peer sets one. The timer's thread soon
+    /// checks which endpoints are now routed through the tunnel.
     void followRoutes() {
         synchronized (lock) {
             inner.forget();
@@ -360,7 +359,7 @@ final class DeviceControl implements UapiTarget {
                 peer.allowedIps());
     }
 
-    /// The peer that the lines of a request are about. The first line that needs the peer creates
+    /// The peer to which the lines of a request apply. The first line that needs the peer creates
     /// it, so `update_only` and `remove` never create an unknown one, not even for a moment.
     private final class PeerCursor {
         private @Nullable PublicKey selected;

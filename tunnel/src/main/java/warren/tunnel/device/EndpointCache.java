@@ -6,8 +6,8 @@ import warren.linux.udp.ReceiveBatch;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Keeps the senders of received datagrams, so that not every datagram allocates an [Endpoint]. A
-/// direct-mapped table: a stranger can push an entry out, which costs its owner's next datagram one
+/// Caches the senders of received datagrams, so that not every datagram allocates an [Endpoint]. A
+/// direct-mapped table: any sender can evict an entry, which costs its owner's next datagram one
 /// allocation. Confined to the receiving loop.
 final class EndpointCache {
     /// A power of two, several times the number of peers of a large cluster that send in one

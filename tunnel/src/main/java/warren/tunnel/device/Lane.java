@@ -17,15 +17,15 @@ import warren.linux.tun.TunQueue;
 /// @param number from 0; packets are sealed in the session's lane of this number
 /// @param queue of packets from the host, and to it
 /// @param socket of the device's port
-/// @param wakeTransmit signalled when the device ends
-/// @param wakeReceive signalled when the socket changed and when the device ends
+/// @param wakeTransmit signalled when the device stops
+/// @param wakeReceive signalled when the socket changed and when the device stops
 record Lane(
         int number, TunQueue queue, LaneSocket socket, EventFd wakeTransmit, EventFd wakeReceive)
         implements AutoCloseable {
-    /// Makes a lane for each queue of `tun`, still without a socket.
+    /// Creates a lane for each queue of `tun`, still without a socket.
     ///
-    /// @param joining whether the kernel may join received datagrams
-    static List<Lane> of(Tun tun, boolean joining) throws ErrnoException {
+    /// @param gro whether the kernel may coalesce received datagrams (GRO)
+    static List<Lane> of(Tun tun, boolean gro) throws ErrnoException {
         List<Lane> lanes = new ArrayList<>();
         for (TunQueue queue : tun.queues()) {
             EventFd wakeReceive = EventFd.open();
@@ -33,20 +33,20 @@ record Lane(
                     new Lane(
                             lanes.size(),
                             queue,
-                            new LaneSocket(wakeReceive, joining),
+                            new LaneSocket(wakeReceive, gro),
                             EventFd.open(),
                             wakeReceive));
         }
         return List.copyOf(lanes);
     }
 
-    /// Wakes both loops, so that they see that the device ends.
+    /// Wakes both loops, so that they see that the device is stopping.
     void wake() {
         wakeTransmit.signal();
         wakeReceive.signal();
     }
 
-    /// Call it after the loops have ended. The queue stays open: it belongs to the interface.
+    /// Call it after the loops have stopped. The queue stays open: it belongs to the interface.
     @Override
     public void close() {
         socket.close();

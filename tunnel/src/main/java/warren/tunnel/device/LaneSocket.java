@@ -18,7 +18,7 @@ import warren.linux.udp.UdpSocket;
 final class LaneSocket implements AutoCloseable {
     private final StampedLock lock = new StampedLock();
     private final EventFd changed;
-    private final boolean joining;
+    private final boolean gro;
 
     // Written under the write lock; read under the read lock or, as a hint, without.
     private volatile @Nullable UdpPort port;
@@ -27,16 +27,16 @@ final class LaneSocket implements AutoCloseable {
     private volatile boolean receiving;
 
     /// @param changed signalled after every change; the receiving loop polls it
-    /// @param joining whether the kernel may join received datagrams
-    LaneSocket(EventFd changed, boolean joining) {
+    /// @param gro whether the kernel may coalesce received datagrams (GRO)
+    LaneSocket(EventFd changed, boolean gro) {
         this.changed = changed;
-        this.joining = joining;
+        this.gro = gro;
     }
 
     /// Replaces the socket by `next`, which this object will close. The new socket only sends until
     /// [#startReceiving] is called.
     void change(@Nullable UdpPort next) {
-        if (joining && next != null) {
+        if (gro && next != null) {
             // a probe found support; without it everything is only slower
             var _ = next.receiveOffload();
         }

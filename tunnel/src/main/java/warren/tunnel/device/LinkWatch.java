@@ -7,10 +7,9 @@ import org.jspecify.annotations.Nullable;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
 
-/// Listens to the kernel's messages about the interface, so that the device follows
-/// `ip link set up` at once, and about routes, rules and addresses, which make learnt addresses
-/// doubtful. If the kernel refuses to send them, the timer's check every second must do. One
-/// thread.
+/// Monitors rtnetlink for changes of the interface, so that the device follows `ip link set up` at
+/// once, and of routes, rules and addresses, which may invalidate learnt addresses. If that fails,
+/// the timer's check every second is the fallback. One thread.
 final class LinkWatch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LinkWatch.class.getName());
 

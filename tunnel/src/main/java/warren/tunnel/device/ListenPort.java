@@ -8,7 +8,7 @@ import warren.linux.udp.UdpPort;
 /// The device's UDP port: one socket for each lane, all with the same port number. Changed by one
 /// thread at a time.
 final class ListenPort {
-    /// The most that a socket buffers in a burst; the kernel may grant less.
+    /// The socket buffer size, for bursts; the kernel may grant less.
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
     private final List<LaneSocket> sockets;
@@ -24,7 +24,7 @@ final class ListenPort {
     /// Opens a port and closes the old one.
     ///
     /// @param number 0 lets the kernel choose
-    /// @param mark of all that is sent
+    /// @param mark the firewall mark of outgoing datagrams
     /// @throws ErrnoException if the port is not available; the old one stays open then
     void open(int number, int mark) throws ErrnoException {
         bind(number, mark);

@@ -10,13 +10,13 @@ import warren.linux.errno.ErrnoException;
 import warren.linux.tun.Tun;
 import warren.linux.udp.UdpPort;
 
-/// Which work on many packets at once the kernel and this device do for each other. Immutable.
+/// The segmentation and coalescing offloads that the device uses. Immutable.
 ///
-/// @param tso the TUN device hands over TCP segments unsplit
-/// @param uso the TUN device hands over and takes batches of datagrams; only together with `tso`
-/// @param gso the kernel splits what we send (`UDP_SEGMENT`)
-/// @param gro the kernel joins what we receive (`UDP_GRO`)
-/// @param coalesce we join received packets before the TUN device gets them
+/// @param tso the TUN device delivers unsegmented TCP packets
+/// @param uso the TUN device delivers and accepts batches of datagrams; only together with `tso`
+/// @param gso the kernel segments what we send (`UDP_SEGMENT`)
+/// @param gro the kernel coalesces what we receive (`UDP_GRO`)
+/// @param coalesce we coalesce received packets before the TUN device gets them
 public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boolean coalesce) {
     /// Developer knob, unstable: `none`, or the names of the offloads to use, separated by commas.
     public static final String VARIABLE = "WARREN_OFFLOADS";
@@ -25,17 +25,18 @@ public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boole
 
     private static final List<String> NAMES = List.of("tso", "uso", "gso", "gro", "coalesce");
 
-    /// @param wish the value of [#VARIABLE]; null for none
+    /// @param setting the value of [#VARIABLE]; null for none
     /// @throws IllegalArgumentException if a name is unknown
-    public static Offloads wanted(@Nullable String wish) {
-        if (wish == null) {
+    public static Offloads wanted(@Nullable String setting) {
+        if (setting == null) {
             return ALL;
         }
-        List<String> names = wish.equals("none") ? List.of() : Arrays.asList(wish.split(",", -1));
+        List<String> names =
+                setting.equals("none") ? List.of() : Arrays.asList(setting.split(",", -1));
         for (String name : names) {
             if (!NAMES.contains(name)) {
                 throw new IllegalArgumentException(
-                        VARIABLE + "=" + wish + ": " + name + " is not one of none, " + NAMES);
+                        VARIABLE + "=" + setting + ": " + name + " is not one of none, " + NAMES);
             }
         }
         return new Offloads(
@@ -46,7 +47,7 @@ public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boole
                 names.contains("coalesce"));
     }
 
-    /// Makes the interface with the flags that these offloads need.
+    /// Creates the interface with the flags that these offloads need.
     Tun open(String name) throws ErrnoException {
         return needHeader() ? Tun.openWithHeader(name) : Tun.open(name);
     }
@@ -55,7 +56,7 @@ public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boole
         return tso || uso || coalesce;
     }
 
-    /// Turns these offloads on as far as the kernel has them, and returns those.
+    /// Enables those of these offloads that the kernel supports, and returns them.
     Offloads turnOn(Tun tun) {
         boolean both = tso && uso && tun.offloadTcpAndUdp();
         boolean tcp = both || (tso && tun.offloadTcp());
@@ -64,7 +65,7 @@ public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boole
         try (UdpPort probe = UdpPort.open(0)) {
             canSegment = probe.canSegment();
             canJoin = probe.receiveOffload();
-        } catch (ErrnoException _) { // no socket can be made at all: the device reports that later
+        } catch (ErrnoException _) { // no socket can be opened: the device reports that later
         }
         return new Offloads(
                 tcp, both, gso && canSegment, gro && canJoin, coalesce && tun.hasHeader());

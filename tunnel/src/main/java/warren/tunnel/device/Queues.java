@@ -26,36 +26,36 @@ public final class Queues {
     private static final int PROCESSORS_MIN = 4;
 
     /// More queues than this would cost memory and gain little: the datagrams of one peer all
-    /// arrive in one of them anyway.
+    /// arrive in one queue anyway.
     private static final int USUAL_MAX = 8;
 
     private static final int MAX = 32;
 
     private Queues() {}
 
-    /// @param wish the value of [#VARIABLE]; null for none
+    /// @param setting the value of [#VARIABLE]; null for none
     /// @param processors that the host lets us use
-    /// @throws IllegalArgumentException if the wish is neither `shared` nor from 1 to 32
-    public static int wanted(@Nullable String wish, int processors) {
-        if (wish == null) {
+    /// @throws IllegalArgumentException if the setting is neither `shared` nor from 1 to 32
+    public static int wanted(@Nullable String setting, int processors) {
+        if (setting == null) {
             return processors < PROCESSORS_MIN ? 1 : Math.min(USUAL_MAX, processors / 2);
         }
-        if (wish.equals(SHARED)) {
+        if (setting.equals(SHARED)) {
             return 1;
         }
-        if (!wish.matches("[1-9][0-9]?") || Integer.parseInt(wish) > MAX) {
+        if (!setting.matches("[1-9][0-9]?") || Integer.parseInt(setting) > MAX) {
             throw new IllegalArgumentException(
-                    VARIABLE + "=" + wish + ": not " + SHARED + " or a number from 1 to " + MAX);
+                    VARIABLE + "=" + setting + ": not " + SHARED + " or a number from 1 to " + MAX);
         }
-        return Integer.parseInt(wish);
+        return Integer.parseInt(setting);
     }
 
     /// Whether one thread serves both directions.
-    public static boolean areShared(@Nullable String wish, int processors) {
-        return wish == null ? processors <= SHARED_PROCESSORS_MAX : wish.equals(SHARED);
+    public static boolean areShared(@Nullable String setting, int processors) {
+        return setting == null ? processors <= SHARED_PROCESSORS_MAX : setting.equals(SHARED);
     }
 
-    /// Makes the interface with `queues` queues, or with one if the kernel refuses so many.
+    /// Creates the interface with `queues` queues, or with one if the kernel refuses so many.
     public static Tun open(String name, Offloads offloads, int queues) throws ErrnoException {
         if (queues == 1) {
             return offloads.open(name);

@@ -17,20 +17,20 @@ import warren.wireguard.MessageKind;
 import warren.wireguard.Outbox;
 import warren.wireguard.PacketBatch;
 
-/// Receives datagrams, opens them, joins their packets if possible, and writes those to the TUN
+/// Receives datagrams, opens them, coalesces their packets if possible, and writes those to the TUN
 /// device; answers handshakes. Drains without blocking, then waits in `poll`. One platform thread
 /// per lane; allocates nothing in the steady state.
 final class ReceiveLoop {
     /// At more handshake messages per second, senders must prove their address. One message costs
-    /// about half a millisecond of this thread, so strangers get at most a tenth of it. If a
-    /// thousand peers all come back at once, they are served in seconds, cookies included.
+    /// about half a millisecond of this thread, so unauthenticated senders get at most a tenth of
+    /// it. If a thousand peers all reconnect at once, they are served in seconds, cookies included.
     private static final int HANDSHAKES_PER_SECOND = 200;
 
     private static final int HANDSHAKE_BURST = 100;
 
     /// A message up to this size is not part of a bulk transfer, whose next message would follow at
     /// once.
-    private static final int LITTLE_BYTES = 2048;
+    private static final int SMALL_BYTES = 2048;
 
     private final Device device;
     private final LaneSocket socket;
@@ -104,18 +104,18 @@ final class ReceiveLoop {
         }
     }
 
-    /// @return whether more datagrams may be waiting. After a small message, asking `poll` costs no
-    ///     more than trying to receive
+    /// @return whether more datagrams may be waiting. After a small message, calling `poll` costs
+    ///     no more than trying to receive
     boolean receive(boolean ipv4) throws ErrnoException {
         int count = socket.receive(received, ipv4);
         if (count == 0) {
             return false;
         }
-        boolean little = count == 1 && received.length(0) < LITTLE_BYTES;
+        boolean small = count == 1 && received.length(0) < SMALL_BYTES;
         long now = nanoClock.getAsLong();
         takeAll(count, now);
         sender.drain(outbox, link.mtu(), now);
-        return !little;
+        return !small;
     }
 
     private void takeAll(int count, long nowNanos) throws ErrnoException {

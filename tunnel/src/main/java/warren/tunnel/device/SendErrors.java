@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import warren.linux.errno.Errno;
 
-/// Counts what the kernel refused to send. That is never fatal: routes, addresses and firewalls
-/// come and go. Logs one line per period for each reason. Thread-safe; called only after a send
-/// failed.
+/// Counts datagrams that the kernel failed to send. That is never fatal: routes, addresses and
+/// firewalls change. Logs one line per period for each reason. Thread-safe; called only after a
+/// send failed.
 final class SendErrors {
     private static final System.Logger LOG = System.getLogger(SendErrors.class.getName());
 
-    /// Often enough to be noticed, rarely enough to go on for days.
+    /// Often enough to be noticed, rarely enough not to flood the log over days.
     static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Object lock = new Object();

@@ -16,7 +16,7 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.Peer;
 
 /// Sends one loop's datagrams: runs of sealed packets, and the contents of an [Outbox]. Buffers are
-/// made once; sending allocates nothing. Confined to its loop, or guarded by its owner's lock.
+/// allocated once; sending allocates nothing. Confined to its loop, or guarded by its owner's lock.
 final class Sender {
     private static final System.Logger LOG = System.getLogger(Sender.class.getName());
 
@@ -27,7 +27,7 @@ final class Sender {
     private final SendErrors errors;
     private final SendBatch sending;
 
-    /// By slot of `sending`; null for an answer to a stranger.
+    /// By slot of `sending`; null for a reply to an unauthenticated sender.
     private final @Nullable Peer[] receivers = new Peer[BatchSize.SEND_PACKETS];
 
     private boolean sendingIpv4;
@@ -50,7 +50,7 @@ final class Sender {
         this.datagram = arena.allocate(DATAGRAM_ROOM);
     }
 
-    /// Whether messages of equal length leave as one, which the kernel splits.
+    /// Whether messages of equal length are sent as one, which the kernel segments (GSO).
     boolean isSegmenting() {
         return segmenting;
     }
@@ -135,8 +135,8 @@ final class Sender {
         }
         IpAddress source = to.source();
         if (source != null && source.bits() == address.bits()) {
-            // Names the interface only if the address means nothing without it: routing must stay
-            // free to move a peer to another interface.
+            // Sets the interface only for a scoped (link-local) address: routing must stay free to
+            // move a peer to another interface.
             int out = to.scopeId() == 0 ? 0 : to.sourceInterface();
             sending.source(slot, source.high(), source.low(), out);
         }
@@ -151,7 +151,7 @@ final class Sender {
         } catch (ErrnoException e) {
             errors.count(e.errno(), sending.remaining(), nowNanos);
         }
-        settle(nowNanos);
+        countResults(nowNanos);
         sending.clear();
         if (segmenting && !sending.segmentationWorks()) {
             segmenting = false;
@@ -163,7 +163,7 @@ final class Sender {
     }
 
     /// Counts each datagram for its peer, or as an error.
-    private void settle(long nowNanos) {
+    private void countResults(long nowNanos) {
         for (int slot = 0; slot < sending.count(); slot++) {
             Peer receiver = receivers[slot];
             receivers[slot] = null;

@@ -6,9 +6,9 @@ import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 
 /// Serves both directions in one thread, for machines with one or two processors. There, two
-/// threads would take processor time from each other and from the programs whose packets these are.
-/// The answer to a received packet, such as an acknowledgement, goes out without a switch of
-/// threads. The directions alternate, one load each.
+/// threads would take processor time from each other and from the programs that generate the
+/// traffic. The reply to a received packet, such as an acknowledgement, goes out without a context
+/// switch. The directions alternate, one batch each.
 final class SharedLoop {
     private final TransmitLoop transmit;
     private final ReceiveLoop receive;

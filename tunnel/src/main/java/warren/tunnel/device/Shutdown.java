@@ -3,14 +3,14 @@ package warren.tunnel.device;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Why a device ends. The first reason given counts. The thread that runs the device waits for it
-/// and then takes everything down. Thread-safe.
+/// Why a device stops. The first reason given counts. The thread that runs the device waits for it
+/// and then tears everything down. Thread-safe.
 public final class Shutdown {
     public enum Reason {
         SOCKET_REMOVED("its socket was removed"),
         INTERFACE_DELETED("its interface was deleted"),
         STOPPED("it was told to stop"),
-        /// A loop died of a bug or of an unexpected answer of the kernel.
+        /// A loop failed because of a bug or an unexpected kernel error.
         FAILED("a packet loop failed");
 
         public final String text;

@@ -25,10 +25,10 @@ import warren.wireguard.IncreasingTimestamps;
 import warren.wireguard.Tai64n;
 import warren.wireguard.TimestampSource;
 
-/// Handshake timestamps that never go back, even if the clock is set back or the process restarts.
+/// Handshake timestamps that never decrease, even if the clock is set back or the process restarts.
 /// For each of our public keys, a file `DIRECTORY/handshake-HASH` keeps a bound as 24 hexadecimal
-/// digits. If files cannot be written, the tunnel works all the same; but if the clock is then set
-/// back across a restart, peers may refuse handshakes until the clock has caught up. Thread-safe.
+/// digits. If files cannot be written, the tunnel still works; but if the clock is then set back
+/// across a restart, peers may refuse handshakes until the clock has caught up. Thread-safe.
 final class StoredTimestamps implements TimestampSource {
     private static final System.Logger LOG = System.getLogger(StoredTimestamps.class.getName());
 
@@ -45,7 +45,7 @@ final class StoredTimestamps implements TimestampSource {
     @GuardedBy("lock")
     private boolean warned;
 
-    /// @param directory of the files; made if it is missing
+    /// @param directory of the files; created if it is missing
     StoredTimestamps(InstantSource clock, Path directory) {
         this.clock = clock;
         this.directory = directory;

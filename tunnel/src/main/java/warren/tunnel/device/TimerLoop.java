@@ -21,7 +21,7 @@ final class TimerLoop {
         this.nanoClock = nanoClock;
     }
 
-    /// Runs until the device ends; whoever ends it unparks this thread.
+    /// Runs until the device stops; the thread that stops it unparks this one.
     void run() {
         long nextTick = nanoClock.getAsLong();
         while (!shutdown.isDue()) {

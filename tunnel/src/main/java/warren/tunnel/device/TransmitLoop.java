@@ -18,9 +18,9 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.Peer;
 import warren.wireguard.SealOutcome;
 
-/// Reads IP packets from the TUN device, splits joined ones, seals them for their peers and sends
-/// them. Drains without blocking, then waits in `poll`. One platform thread per lane; allocates
-/// nothing in the steady state.
+/// Reads IP packets from the TUN device, segments super-packets, seals them for their peers and
+/// sends them. Drains without blocking, then waits in `poll`. One platform thread per lane;
+/// allocates nothing in the steady state.
 final class TransmitLoop {
     private final TunQueue queue;
     private final Device device;
@@ -31,13 +31,12 @@ final class TransmitLoop {
 
     // Owned by the loop.
     private final Sender sender;
-    private final BatchLayout room;
+    private final BatchLayout layout;
     private final Segmenter segmenter = new Segmenter();
     private final PeerRuns runs = new PeerRuns(BatchSize.SEND_PACKETS);
     private final MemorySegment incoming;
 
-    /// Where to read to: before the packet's header, or behind an empty one if the device gives
-    /// none.
+    /// The read offset: 0 if the device supplies a [VnetHeader], else just after an empty one.
     private final int readAt;
 
     private final Outbox outbox;
@@ -53,7 +52,7 @@ final class TransmitLoop {
         this.shutdown = parts.shutdown();
         this.nanoClock = parts.nanoClock();
         this.sender = new Sender(arena, lane.socket(), parts.sendErrors(), parts.offloads().gso());
-        this.room = new BatchLayout(arena);
+        this.layout = new BatchLayout(arena);
         this.incoming =
                 arena.allocate(VnetHeader.LENGTH + BatchSize.PACKET_BYTES, BatchSize.ALIGNMENT);
         this.readAt = queue.hasHeader() ? 0 : VnetHeader.LENGTH;
@@ -71,24 +70,24 @@ final class TransmitLoop {
         }
     }
 
-    /// Reads waiting packets, up to one load, and sends them. If more are waiting, packets that do
-    /// not fill a message stay for the next load.
+    /// Reads waiting packets, up to one batch, and sends them. If more are waiting, packets that do
+    /// not fill a message stay for the next batch.
     ///
     /// @return whether more packets may be waiting
     boolean forward() throws ErrnoException {
         int mtu = link.mtu();
-        if (mtu != room.mtu()) {
+        if (mtu != layout.mtu()) {
             send(false);
-            room.clear(mtu);
+            layout.clear(mtu);
         }
-        while (!room.isWorthSending()) {
+        while (!layout.isWorthSending()) {
             int got = queue.read(incoming, readAt, (int) incoming.byteSize() - readAt);
             if (got == 0) {
                 send(false);
                 return false;
             }
-            boolean sound = segmenter.begin(incoming, 0, readAt + got - VnetHeader.LENGTH);
-            while (sound && !segmenter.fill(room)) {
+            boolean valid = segmenter.begin(incoming, 0, readAt + got - VnetHeader.LENGTH);
+            while (valid && !segmenter.fill(layout)) {
                 send(true);
             }
         }
@@ -98,13 +97,13 @@ final class TransmitLoop {
 
     /// @param more whether to keep packets that do not fill a message
     private void send(boolean more) {
-        int count = room.batch.count;
+        int count = layout.batch.count;
         if (count > 0) {
             long now = nanoClock.getAsLong();
             int sent = seal(more && sender.isSegmenting(), now);
             sender.flush(now);
-            sender.drain(outbox, room.mtu(), now);
-            room.keep(sent);
+            sender.drain(outbox, layout.mtu(), now);
+            layout.keep(sent);
         }
     }
 
@@ -113,7 +112,7 @@ final class TransmitLoop {
     /// @param more whether to keep the packets that do not fill the last message
     /// @return the first packet kept
     private int seal(boolean more, long nowNanos) {
-        PacketBatch batch = room.batch;
+        PacketBatch batch = layout.batch;
         runs.gather(device, batch);
         int from = 0;
         int end = 0;
@@ -121,7 +120,7 @@ final class TransmitLoop {
             Peer peer = runs.peer(from);
             end = runs.end(batch, from);
             boolean leaving = more && end == batch.count && peer != null && runs.areInOrder();
-            int to = leaving ? room.unfilled(from) : end;
+            int to = leaving ? layout.unfilled(from) : end;
             seal(peer, from, to, nowNanos);
             from = to;
         }
@@ -132,13 +131,13 @@ final class TransmitLoop {
         if (peer == null || from == to) {
             return;
         }
-        PacketBatch batch = room.batch;
-        SealOutcome outcome = peer.seal(batch, from, to, room.mtu(), nowNanos, outbox);
+        PacketBatch batch = layout.batch;
+        SealOutcome outcome = peer.seal(batch, from, to, layout.mtu(), nowNanos, outbox);
         if (outcome == SealOutcome.DOWN) {
             // A packet proves that the interface is up, even if the kernel's message has not
             // arrived yet.
             control.followInterface();
-            outcome = peer.seal(batch, from, to, room.mtu(), nowNanos, outbox);
+            outcome = peer.seal(batch, from, to, layout.mtu(), nowNanos, outbox);
         }
         switch (outcome) {
             case SEALED -> sender.add(batch, from, to, peer, nowNanos);

@@ -8,15 +8,15 @@ import warren.linux.tun.Tun;
 /// The state of the device's interface: whether it is up, and its MTU. One thread at a time
 /// refreshes it; all threads read the MTU.
 ///
-/// An interface that was moved into another network namespace cannot be asked from here. It then
-/// counts as up, with its last MTU: packets come out of it only while it is up, and answering for
+/// An interface that was moved into another network namespace cannot be queried from here. It then
+/// counts as up, with its last MTU: packets come out of it only while it is up, and responding for
 /// one that is down does no harm.
 final class TunLink {
     private final Tun tun;
     private final Shutdown shutdown;
     private volatile int mtu;
 
-    /// Gives a new interface its MTU. If it was moved already, whoever moved it sets the MTU.
+    /// Sets the MTU of a new interface, unless it was moved: then the process that moved it does.
     TunLink(Tun tun, Shutdown shutdown) throws ErrnoException {
         this.tun = tun;
         this.shutdown = shutdown;

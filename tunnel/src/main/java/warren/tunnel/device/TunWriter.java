@@ -9,7 +9,7 @@ import warren.tunnel.packet.BatchSize;
 import warren.tunnel.packet.Coalescer;
 import warren.wireguard.PacketBatch;
 
-/// Writes opened packets to the host, joined if possible. Confined to its loop.
+/// Writes decrypted packets to the host, coalesced if possible. Confined to its loop.
 final class TunWriter {
     private final TunQueue queue;
     private final PacketBatch batch;

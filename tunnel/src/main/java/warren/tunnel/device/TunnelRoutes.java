@@ -10,16 +10,16 @@ import warren.linux.route.Route;
 import warren.linux.route.Rtnetlink;
 import warren.net.IpAddress;
 
-/// Knows which addresses this host reaches through the tunnel itself. The tunnel must not send its
-/// own datagrams there: they would come back to be encrypted again, larger each time.
+/// Determines which addresses this host reaches through the tunnel itself. The tunnel must not send
+/// its own datagrams there: they would loop and be encrypted again, larger each time.
 ///
-/// It asks the kernel, with the mark of the tunnel's sockets. Allowed IPs alone do not tell: a peer
-/// that routes to the whole Internet has its own endpoint among them. Answers are kept until routes
-/// change. Thread-safe.
+/// It asks the kernel, with the mark of the tunnel's sockets. Allowed IPs alone are not enough: a
+/// peer that routes to the whole Internet has its own endpoint among them. Results are cached until
+/// routes change. Thread-safe.
 final class TunnelRoutes implements Predicate<IpAddress>, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(TunnelRoutes.class.getName());
 
-    /// Several times the peers of a large cluster; if there are more answers, all are forgotten.
+    /// Several times the peers of a large cluster; if the cache grows beyond this, it is cleared.
     private static final int ANSWERS_MAX = 16_384;
 
     private final @Nullable Rtnetlink rtnetlink;
@@ -96,7 +96,7 @@ final class TunnelRoutes implements Predicate<IpAddress>, AutoCloseable {
     private static void warn(IOException e) {
         LOG.log(
                 System.Logger.Level.WARNING,
-                "The tunnel cannot tell whether an endpoint lies inside it: {0}",
+                "Cannot check whether an endpoint is routed through the tunnel: {0}",
                 e.getMessage());
     }
 

@@ -18,8 +18,8 @@ import warren.tunnel.uapi.UapiSocket;
 import warren.wireguard.Device;
 
 /// One running userspace WireGuard interface: TUN device, sockets, packet loops, timer and UAPI.
-/// [#start] puts it together. The first [Shutdown.Reason] ends it; then the thread that calls
-/// [#close] takes it down.
+/// [#start] assembles it. The first [Shutdown.Reason] stops it; then the thread that calls [#close]
+/// tears it down.
 ///
 /// | thread      | owns                                   |
 /// |-------------|----------------------------------------|
@@ -34,7 +34,7 @@ import warren.wireguard.Device;
 public final class UserspaceDevice implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UserspaceDevice.class.getName());
 
-    /// Closing takes milliseconds. After this time the process ends anyway.
+    /// Closing takes milliseconds. After this time the process exits anyway.
     private static final int CLOSE_SECONDS = 5;
 
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -54,10 +54,10 @@ public final class UserspaceDevice implements AutoCloseable {
     /// Null until everything else is ready; set before any other thread sees the device.
     private @Nullable UapiServer server;
 
-    /// Runs a device on an interface that `source` makes. The socket appears last: from then on, a
-    /// client may do anything with the interface, even move it to another network namespace.
+    /// Runs a device on an interface that `source` creates. The socket appears last: from then on,
+    /// a client may do anything with the interface, even move it to another network namespace.
     ///
-    /// @throws IOException if the interface or its socket cannot be made; nothing is left behind
+    /// @throws IOException if the interface or its socket cannot be created; nothing is left behind
     public static UserspaceDevice start(TunnelOptions options, TunSource source)
             throws IOException {
         UapiSocket.refuseRunning(options.socketDirectory(), options.name());
@@ -150,7 +150,7 @@ public final class UserspaceDevice implements AutoCloseable {
                 socket.path());
     }
 
-    /// Asks the device to end; returns at once.
+    /// Asks the device to stop; returns at once.
     public void stop() {
         shutdown.because(Shutdown.Reason.STOPPED);
     }
@@ -159,12 +159,12 @@ public final class UserspaceDevice implements AutoCloseable {
         return !shutdown.isDue();
     }
 
-    /// Waits until the device has a reason to end.
+    /// Waits until the device has a reason to stop.
     public Shutdown.Reason await() {
         return shutdown.await();
     }
 
-    /// Takes everything down: UAPI first, so that no request changes a device that is going down,
+    /// Tears everything down: UAPI first, so that no request changes a device that is going down,
     /// then loops, sockets and the interface. Returns when nothing is left.
     @Override
     public void close() throws IOException {
@@ -184,7 +184,7 @@ public final class UserspaceDevice implements AutoCloseable {
         closed.countDown();
     }
 
-    /// Waits until another thread has taken everything down, but only a few seconds.
+    /// Waits until another thread has torn everything down, but only a few seconds.
     public void awaitClosed() {
         try {
             var _ = closed.await(CLOSE_SECONDS, TimeUnit.SECONDS);
@@ -204,13 +204,13 @@ public final class UserspaceDevice implements AutoCloseable {
     }
 
     private Thread loop(String name, Loop body) {
-        Thread thread = Thread.ofPlatform().name(name).daemon().unstarted(() -> guard(body));
+        Thread thread = Thread.ofPlatform().name(name).daemon().unstarted(() -> runLoop(body));
         loops.add(thread);
         thread.start();
         return thread;
     }
 
-    private void guard(Loop body) {
+    private void runLoop(Loop body) {
         try {
             body.run();
         } catch (ErrnoException e) {
@@ -264,7 +264,7 @@ public final class UserspaceDevice implements AutoCloseable {
         }
     }
 
-    /// The work of one thread of the device, until the device ends.
+    /// The work of one thread of the device, until the device stops.
     @FunctionalInterface
     private interface Loop {
         void run() throws ErrnoException;

@@ -6,7 +6,7 @@ import warren.linux.Fd;
 import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 
-/// Waits until a full socket accepts more. It allocates, which is fine here: this happens only if
+/// Waits until a full socket is writable. It allocates, which is fine here: this happens only if
 /// the network card is slower than we are, and then waiting costs more.
 final class WriteWait {
     /// A queue that does not move for this long is stuck. Its datagrams are dropped, as a full

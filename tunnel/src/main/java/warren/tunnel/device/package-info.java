@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// One userspace WireGuard interface at work. Packet loops carry packets between a TUN interface
-/// and UDP sockets, around the pure protocol of `warren.wireguard`. Beside them run a timer and a
+/// A running userspace WireGuard interface. Packet loops carry packets between a TUN interface and
+/// UDP sockets, around the pure protocol of `warren.wireguard`. Alongside them run a timer and a
 /// monitor of the interface, and requests from the UAPI socket change the device. Packet loops are
-/// platform threads and allocate nothing; all other work takes turns under one lock.
-/// `UserspaceDevice` puts the parts together and takes them down.
+/// platform threads and allocate nothing; all other work is serialised by one lock.
+/// `UserspaceDevice` assembles the parts and tears them down.
 @NullMarked
 package warren.tunnel.device;
 

@@ -19,7 +19,7 @@ public final class BatchLayout {
     private int mtu;
     private int end;
 
-    /// The end of the packets kept from the load before.
+    /// The end of the packets kept from the previous batch.
     private int keptEnd;
 
     /// @param arena lives as long as the loop
@@ -30,7 +30,7 @@ public final class BatchLayout {
                         BatchSize.SEND_PACKETS);
     }
 
-    /// Empties the room and sets the MTU, which must stay the same while there are packets.
+    /// Empties the batch and sets the MTU, which must stay the same while there are packets.
     ///
     /// @param mtu with which the packets will be sealed
     public void clear(int mtu) {
@@ -42,7 +42,7 @@ public final class BatchLayout {
         return mtu;
     }
 
-    /// Whether a packet of `length` bytes fits. Every packet fits into a room that holds only what
+    /// Whether a packet of `length` bytes fits. Every packet fits into a batch that holds only what
     /// [#keep] kept.
     boolean has(int length) {
         long needed = (long) end + MessageLayout.TRANSPORT_HEADER + length + TAIL;
@@ -54,7 +54,7 @@ public final class BatchLayout {
         return end - keptEnd >= BatchSize.SEND_AT_BYTES || batch.count == batch.capacity();
     }
 
-    /// Reserves room for a packet of `length` bytes and returns the offset for its content.
+    /// Reserves space for a packet of `length` bytes and returns the offset for its content.
     int place(int length) {
         int offset = end + MessageLayout.TRANSPORT_HEADER;
         batch.offset[batch.count] = offset;
@@ -74,11 +74,11 @@ public final class BatchLayout {
             equal++;
         }
         int sealed = Keypair.paddedLength(length, mtu) + OVERHEAD;
-        int most = Math.min(SendBatch.SEGMENTS_MAX, SendBatch.BYTES_MAX / sealed);
-        return batch.count - (most == 0 ? 0 : equal % most);
+        int maxSegments = Math.min(SendBatch.SEGMENTS_MAX, SendBatch.BYTES_MAX / sealed);
+        return batch.count - (maxSegments == 0 ? 0 : equal % maxSegments);
     }
 
-    /// Keeps the packets from `from` on as the first ones of the next load, and forgets the others.
+    /// Carries the packets from `from` on over to the next batch, and discards the others.
     public void keep(int from) {
         int kept = batch.count - from;
         System.arraycopy(batch.offset, from, batch.offset, 0, kept);

@@ -10,19 +10,19 @@ import warren.linux.Pieces;
 import warren.linux.tun.VnetHeader;
 import warren.wireguard.PacketBatch;
 
-/// Joins received packets of one flow into super-packets that the host takes as one. It follows the
-/// rules of the kernel's own receive offload (`net/ipv4/tcp_offload.c`, `udp_offload.c`,
-/// `af_inet.c`), and is stricter where that costs nothing: TCP segments may only have the flags
-/// ACK, PSH and ECE. Packets that cannot be joined pass unchanged, byte for byte.
+/// Coalesces received packets of one flow into super-packets that the host processes as one. It
+/// follows the rules of the kernel's own receive offload (`net/ipv4/tcp_offload.c`,
+/// `udp_offload.c`, `af_inet.c`), and is stricter where that costs nothing: TCP segments may only
+/// have the flags ACK, PSH and ECE. Packets that cannot be coalesced pass unchanged, byte for byte.
 ///
-/// The result is a list of items, each one packet or several joined. The order within a flow is
+/// The result is a list of items, each one packet or several coalesced. The order within a flow is
 /// that of arrival: once a packet could not join its flow's item, nothing else joins that item.
 ///
 /// Call `clear`, `add` for each packet, then `gather` for each item. Nothing is moved: the header
 /// of an item's first packet is rewritten in place, with the [VnetHeader] in the free bytes before
 /// it, and the others contribute their payload. Confined to its loop.
 public final class Coalescer {
-    /// How many flows can have an open item. A flow that is pushed out begins a new item.
+    /// How many flows can have an open item. An evicted flow begins a new item.
     private static final int OPEN_MAX = 16;
 
     /// The largest batch of datagrams that the kernel accepts (`UDP_MAX_SEGMENTS` before Linux
@@ -36,10 +36,10 @@ public final class Coalescer {
     private final PacketBatch batch;
     private final MemorySegment memory;
 
-    // By packet.
+    // Indexed by packet.
     private final int[] next;
 
-    // By item.
+    // Indexed by item.
     private final InnerPacket[] heads;
     private final int[] first;
     private final int[] last;
@@ -168,8 +168,8 @@ public final class Coalescer {
         return true;
     }
 
-    /// Splitting will count identifications up, so they must do so here. A sender that forbids
-    /// fragments may also leave them constant (RFC 6864 section 4.1).
+    /// Segmentation increments the IP ID, so the IDs must be consecutive here. A sender that
+    /// forbids fragments may also leave them constant (RFC 6864 section 4.1).
     private boolean continuesIdentification(int item, InnerPacket packet, int count) {
         if (packet.version == 6) {
             return true;

@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// The offsets of the header fields of inner packets that splitting and joining read and change.
+/// The offsets of the inner header fields that segmentation and coalescing read and change.
 ///
 ///     IPv4 (RFC 791)             IPv6 (RFC 8200)          TCP (RFC 9293)         UDP (RFC 768)
 ///      0 version, words           0 version, class, flow   0 ports                0 ports

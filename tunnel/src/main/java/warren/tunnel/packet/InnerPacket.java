@@ -7,7 +7,7 @@ import static warren.tunnel.packet.InnerHeader.PSH;
 
 import java.lang.foreign.MemorySegment;
 
-/// One received packet as [Coalescer] looks at it. Each access to native memory is checked, so it
+/// One received packet as parsed for [Coalescer]. Each access to native memory is checked, so it
 /// reads the headers once, eight bytes at a time, and compares them as numbers. Reused for every
 /// packet; confined to its loop.
 final class InnerPacket {
@@ -124,7 +124,7 @@ final class InnerPacket {
         return fragment() == InnerHeader.DF;
     }
 
-    /// Whether the packet may be joined at all: it has payload and no flag that needs attention.
+    /// Whether the packet may be coalesced at all: it has payload and no flag that needs attention.
     boolean isJoinable() {
         if (headers == 0 || payload() <= 0) {
             return false;
@@ -137,7 +137,7 @@ final class InnerPacket {
         return udpLength == length - transport && hasChecksum;
     }
 
-    /// Whether no packet may be joined behind this one.
+    /// Whether no packet may be appended to this one.
     boolean ends() {
         return tcp && (flags() & PSH) != 0;
     }
@@ -186,8 +186,8 @@ final class InnerPacket {
         return true;
     }
 
-    /// Joining computes new checksums for IPv4 and the transport. So the old ones must be right, or
-    /// a corrupt packet would become a valid one.
+    /// Coalescing computes new checksums for IPv4 and the transport. So the old ones must be valid,
+    /// or a corrupt packet would become a valid one.
     boolean hasRightChecksums() {
         if (version == 4
                 && InternetChecksum.fold(InternetChecksum.sum(memory, at, InnerHeader.V4_LENGTH))

@@ -8,10 +8,10 @@ import static warren.tunnel.packet.InnerHeader.PSH;
 import java.lang.foreign.MemorySegment;
 import warren.linux.tun.VnetHeader;
 
-/// Turns what a TUN device with offloads hands over into packets. It finishes checksums, and splits
-/// super-packets like the kernel's own segmentation (`tcp_gso_segment` of `net/ipv4/tcp_offload.c`,
-/// `__udp_gso_segment`, `inet_gso_segment`, `ipv6_gso_segment`): identification counted up,
-/// sequence advancing, CWR only on the first segment, FIN and PSH only on the last.
+/// Turns the output of a TUN device with offloads into ordinary packets. It finishes checksums, and
+/// splits super-packets like the kernel's own segmentation (`tcp_gso_segment` of
+/// `net/ipv4/tcp_offload.c`, `__udp_gso_segment`, `inet_gso_segment`, `ipv6_gso_segment`): IP ID
+/// and sequence number advanced, CWR only on the first segment, FIN and PSH only on the last.
 ///
 /// Like the kernel, it takes the sum of the pseudo header from the checksum field and corrects the
 /// length in it. So it need not find addresses nor understand extension headers.
@@ -112,33 +112,33 @@ public final class Segmenter {
                         && start == (InnerHeader.byteAt(memory, packet) & 0x0f) * 4;
     }
 
-    /// Puts packets into `room` until there are no more or the room is full.
+    /// Puts packets into `layout` until there are no more or the batch is full.
     ///
-    /// @return whether all packets are in the room
-    public boolean fill(BatchLayout room) {
+    /// @return whether all packets were added
+    public boolean fill(BatchLayout layout) {
         if (whole) {
-            if (!room.has(length)) {
+            if (!layout.has(length)) {
                 return false;
             }
-            copyWhole(room);
+            copyWhole(layout);
             return true;
         }
         int payload = length - headers;
         do {
             int piece = Math.min(size, payload - done);
-            if (!room.has(headers + piece)) {
+            if (!layout.has(headers + piece)) {
                 return false;
             }
-            emit(room, piece);
+            emit(layout, piece);
             done += piece;
             index++;
         } while (done < payload);
         return true;
     }
 
-    private void copyWhole(BatchLayout room) {
-        int to = room.place(length);
-        MemorySegment target = room.batch.memory;
+    private void copyWhole(BatchLayout layout) {
+        int to = layout.place(length);
+        MemorySegment target = layout.batch.memory;
         MemorySegment.copy(memory, packet, target, to, length);
         if (unfinished) { // the field already contains the sum of the pseudo header
             long sum = InternetChecksum.sum(target, to + start, length - start);
@@ -146,10 +146,10 @@ public final class Segmenter {
         }
     }
 
-    private void emit(BatchLayout room, int piece) {
+    private void emit(BatchLayout layout, int piece) {
         int segment = headers + piece;
-        int to = room.place(segment);
-        MemorySegment target = room.batch.memory;
+        int to = layout.place(segment);
+        MemorySegment target = layout.batch.memory;
         MemorySegment.copy(memory, packet, target, to, headers);
         if (ipv4) {
             InnerHeader.setShort(

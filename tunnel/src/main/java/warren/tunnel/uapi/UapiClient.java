@@ -15,7 +15,7 @@ public final class UapiClient {
     /// The directory in which every userspace implementation listens, and in which `wg` looks.
     public static final Path SOCKET_DIRECTORY = Path.of("/var/run/wireguard");
 
-    /// The most time a device has to answer: it needs milliseconds, unless it is stopped.
+    /// The response timeout: a device needs milliseconds, unless it is stopped.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Path socket;

@@ -13,13 +13,13 @@ final class UapiInput implements AutoCloseable {
     enum Kind {
         /// A complete line that is not empty.
         LINE,
-        /// An empty line: the end of a request or answer.
+        /// An empty line: the end of a request or response.
         BLANK,
         /// The end of the stream between two lines.
         END,
-        /// The end of the stream within a line.
+        /// The end of the stream in the middle of a line.
         CUT,
-        /// A line longer than [UapiLimits#LINE_BYTES]; do not read on.
+        /// A line longer than [UapiLimits#LINE_BYTES]; stop reading.
         TOO_LONG
     }
 

@@ -11,8 +11,8 @@ final class UapiLimits {
     /// still a fraction of the process's heap.
     static final int REQUEST_BYTES = 4 << 20;
 
-    /// The largest answer that the client accepts.
-    static final int ANSWER_BYTES = 64 << 20;
+    /// The largest response that the client accepts.
+    static final int RESPONSE_BYTES = 64 << 20;
 
     /// Connections at a time; `wg` uses one for a moment, each monitor keeps one.
     static final int CONNECTIONS = 64;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /// Writes UAPI lines into a buffer. Lines carry keys, so the buffer is wiped when it grows and when
-/// it is closed. Confined to the thread that made it.
+/// it is closed. Confined to the thread that created it.
 final class UapiOutput implements AutoCloseable {
     private byte[] buffer = new byte[4096];
     private int length;
@@ -41,7 +41,7 @@ final class UapiOutput implements AutoCloseable {
         Arrays.fill(bytes, (byte) 0);
     }
 
-    /// Ends the current line. On an empty line, ends the request or answer.
+    /// Ends the current line. On an empty line, ends the request or response.
     void end() {
         text("\n");
     }

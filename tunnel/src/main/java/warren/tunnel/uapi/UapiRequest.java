@@ -4,7 +4,7 @@ package warren.tunnel.uapi;
 import java.util.List;
 import warren.net.KeyChange;
 
-/// A whole request from a UAPI connection. Immutable.
+/// A complete request from a UAPI connection. Immutable.
 sealed interface UapiRequest {
     record Set(List<UapiLine> lines) implements UapiRequest {}
 
@@ -18,8 +18,8 @@ sealed interface UapiRequest {
     enum Simple implements UapiRequest {
         GET,
         COUNTERS,
-        /// The end of the connection, or a first line that is not an operation: hang up without an
-        /// answer, like `wireguard-go`.
+        /// The end of the connection, or a first line that is not an operation: close without a
+        /// response, like `wireguard-go`.
         HANG_UP
     }
 }

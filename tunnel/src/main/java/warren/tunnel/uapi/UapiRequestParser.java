@@ -24,11 +24,11 @@ import warren.tunnel.uapi.UapiRequest.Simple;
 ///     allowed_ip=10.0.0.0/8
 ///     <blank>
 ///
-/// Only a whole request counts. `wireguard-go` applies each line at once, so a refused line, or a
-/// client that dies, leaves half a change behind; here such a request changes nothing. The error
+/// Only a complete request counts. `wireguard-go` applies each line at once, so a refused line, or
+/// a client that dies, leaves half a change behind; here such a request changes nothing. The error
 /// numbers are `wireguard-go`'s: `EPROTO` for a line without `=`, `EINVAL` for an unknown name or a
 /// bad value, `EIO` for a line that is too long. After a refusal, the rest of the request is
-/// skipped and the connection goes on.
+/// skipped and the connection stays open.
 ///
 /// Confined to the thread that reads the connection.
 final class UapiRequestParser implements AutoCloseable {

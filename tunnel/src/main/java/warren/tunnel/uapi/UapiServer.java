@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Serves a device on its UAPI socket, each connection on a virtual thread of its own. Also notices
-/// when the socket's file is removed, which by convention ends the device. Thread-safe.
+/// when the socket's file is removed, which by convention stops the device. Thread-safe.
 public final class UapiServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UapiServer.class.getName());
 

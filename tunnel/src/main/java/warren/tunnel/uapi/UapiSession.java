@@ -9,9 +9,9 @@ import java.util.List;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
 
-/// One connection to the UAPI socket: reads a request and answers it, until the client hangs up. An
-/// answer is complete before its first byte is sent, so a client that does not read blocks only its
-/// own thread. Confined to that thread.
+/// One connection to the UAPI socket: reads a request and answers it, until the client disconnects.
+/// A response is complete before its first byte is sent, so a client that does not read blocks only
+/// its own thread. Confined to that thread.
 final class UapiSession {
     private final ByteChannel channel;
     private final UapiTarget target;

@@ -15,10 +15,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/// The listening Unix socket of a device and its name in the file system. Whoever may connect can
-/// read the device's private key, so only the socket's owner has access, from the first moment. The
-/// socket is bound in a private directory and only then linked to its name; linking also fails,
-/// rather than replace another process's socket. Thread-safe.
+/// The listening Unix socket of a device and its name in the file system. Any process that can
+/// connect can read the device's private key, so only the socket's owner has access, from the
+/// start. The socket is bound in a private directory and only then linked to its name; linking also
+/// fails, rather than replace another process's socket. Thread-safe.
 public final class UapiSocket implements AutoCloseable {
     /// Enough for a burst of connections; each is accepted at once.
     private static final int BACKLOG = 64;
@@ -33,9 +33,9 @@ public final class UapiSocket implements AutoCloseable {
         this.identity = identity;
     }
 
-    /// Call it before making anything.
+    /// Call it before creating anything.
     ///
-    /// @throws IOException if a process answers at `name` in `directory`
+    /// @throws IOException if a process listens at `name` in `directory`
     public static void refuseRunning(Path directory, String name) throws IOException {
         Path path = directory.resolve(name + ".sock");
         if (answers(path)) {
@@ -43,10 +43,10 @@ public final class UapiSocket implements AutoCloseable {
         }
     }
 
-    /// Listens at `name` in `directory`, which is made if it is missing. Replaces a socket that a
-    /// dead process left.
+    /// Listens at `name` in `directory`, which is created if it is missing. Replaces a socket that
+    /// a dead process left.
     ///
-    /// @throws IOException if another process answers at that name already, or if the file system
+    /// @throws IOException if another process listens at that name already, or if the file system
     ///     refuses
     public static UapiSocket open(Path directory, String name) throws IOException {
         var ownerOnly = PosixFilePermissions.fromString("rwx------");

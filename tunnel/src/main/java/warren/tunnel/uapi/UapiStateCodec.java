@@ -15,8 +15,8 @@ import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// Writes and reads the answer to `get=1`: first the lines of the device, then those of each peer,
-/// which start with `public_key`. Reading skips unknown names, so that newer devices stay readable.
+/// Writes and reads the response to `get=1`: the device's lines, then those of each peer, which
+/// start with `public_key`. Reading skips unknown names, for compatibility with newer devices.
 final class UapiStateCodec {
     private UapiStateCodec() {}
 
@@ -54,11 +54,11 @@ final class UapiStateCodec {
         }
     }
 
-    /// Reads one answer up to its blank line.
+    /// Reads one response up to its blank line.
     ///
     /// @param operation the request's name in errors, such as `get /var/run/wireguard/wg0.sock`
     /// @throws UapiException if the device answered with an error
-    /// @throws IOException if the answer is cut short or invalid
+    /// @throws IOException if the response is truncated or invalid
     static DeviceState read(UapiInput in, String operation) throws IOException {
         Reader reader = new Reader();
         while (true) {
@@ -76,13 +76,13 @@ final class UapiStateCodec {
                 case TOO_LONG ->
                         throw new IOException("UAPI " + operation + ": a line is too long");
             }
-            if (in.consumed() > UapiLimits.ANSWER_BYTES) {
+            if (in.consumed() > UapiLimits.RESPONSE_BYTES) {
                 throw new IOException("UAPI " + operation + ": the answer is too long");
             }
         }
     }
 
-    /// The part of an answer read so far.
+    /// The part of a response read so far.
     private static final class Reader {
         private @Nullable PrivateKey privateKey;
         private int listenPort;

@@ -13,7 +13,7 @@ import warren.net.IpPrefix;
 public final class UapiValue {
     private UapiValue() {}
 
-    /// A decimal number without sign; -1 if it is invalid or exceeds `max`.
+    /// A decimal number without a sign; -1 if it is invalid or exceeds `max`.
     static long number(String text, long max) {
         if (text.isEmpty() || text.length() > 19) {
             return -1;

@@ -22,8 +22,8 @@ import warren.wireguard.Aead;
 import warren.wireguard.JceAead;
 import warren.wireguard.PacketBatch;
 
-/// Compares the libraries' backends with the JDK's cipher, which the vectors of RFC 8439 pin, and
-/// with each other. Needs libcrypto and, as root on x86, libIPSec_MB: without them these tests
+/// Compares the libraries' backends with the JDK's cipher, which the vectors of RFC 8439 verify,
+/// and with each other. Needs libcrypto and, as root on x86, libIPSec_MB: without them these tests
 /// fail.
 class NativeAeadTest {
     private static final int STRIDE = 4096;
@@ -105,9 +105,9 @@ class NativeAeadTest {
         }
     }
 
-    /// A trial chooses the cheaper of two backends that agree, and never one that computes wrongly.
+    /// The benchmark chooses the faster of two backends that agree, and never a faulty one.
     @Test
-    void theTrialNoticesABackendThatComputesWrongly() {
+    void trialDetectsAFaultyBackend() {
         Aead right = new JceAead();
         assertEquals(AeadTrial.Outcome.DISAGREE, AeadTrial.compare(new OtherKeyAead(), right));
         assertEquals(AeadTrial.Outcome.DISAGREE, AeadTrial.compare(right, new OtherKeyAead()));
@@ -130,7 +130,7 @@ class NativeAeadTest {
     }
 
     @Test
-    void theKnobForcesABackendAndRefusesNonsense() {
+    void settingForcesABackendAndRejectsUnknownNames() {
         assertEquals("jce", AeadChoice.choose("jce").name());
         assertEquals("libcrypto", AeadChoice.choose("libcrypto").name());
         assertTrue(List.of("libcrypto", "ipsec-mb").contains(AeadChoice.choose(null).name()));

@@ -28,7 +28,7 @@ import warren.wireguard.Tai64n;
 /// Many WireGuard peers that together cost hardly more than one: each has its own identity, but
 /// they share one TUN device, one port and one thread per direction. They are the far end for a
 /// device under test that talks to hundreds of peers. Hundreds of devices on the same machine would
-/// take its CPU away.
+/// take its CPU time.
 ///
 ///     10.201.0.N  ── identity N ──┐
 ///     10.202.x.y  ── identity 0 ──┴── one TUN device, one UDP port
@@ -106,7 +106,7 @@ public final class Crowd {
         peers.add(peer);
     }
 
-    /// Only indices and jitter draw four bytes, and jitter may be less random.
+    /// Only indices and jitter request four bytes, and jitter may be less random.
     private static void fill(byte[] bytes, SecureRandom random, int number) {
         random.nextBytes(bytes);
         if (bytes.length == Integer.BYTES) {
@@ -115,7 +115,7 @@ public final class Crowd {
         }
     }
 
-    /// @return the number of the identity that drew `index`, or -1
+    /// @return the number of the identity that generated `index`, or -1
     int identity(int index) {
         int number = index >>> INDEX_BITS;
         return number < devices.size() ? number : -1;

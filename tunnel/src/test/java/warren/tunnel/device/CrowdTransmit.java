@@ -26,7 +26,7 @@ final class CrowdTransmit {
     private final Crowd crowd;
     private final Tun tun;
     private final Sender sender;
-    private final BatchLayout room;
+    private final BatchLayout layout;
     private final Segmenter segmenter = new Segmenter();
     private final MemorySegment incoming;
     private final Outbox outbox = new Outbox();
@@ -36,8 +36,8 @@ final class CrowdTransmit {
         this.crowd = crowd;
         this.tun = crowd.tun();
         this.sender = crowd.sender(arena);
-        this.room = new BatchLayout(arena);
-        room.clear(TunnelOptions.DEFAULT_MTU);
+        this.layout = new BatchLayout(arena);
+        layout.clear(TunnelOptions.DEFAULT_MTU);
         this.incoming =
                 arena.allocate(VnetHeader.LENGTH + BatchSize.PACKET_BYTES, BatchSize.ALIGNMENT);
         this.poll = new Poll(arena, 1);
@@ -52,18 +52,18 @@ final class CrowdTransmit {
                 poll.await(-1);
                 continue;
             }
-            boolean sound = segmenter.begin(incoming, 0, got - VnetHeader.LENGTH);
-            while (sound && !segmenter.fill(room)) {
+            boolean valid = segmenter.begin(incoming, 0, got - VnetHeader.LENGTH);
+            while (valid && !segmenter.fill(layout)) {
                 send();
             }
-            if (room.isWorthSending()) {
+            if (layout.isWorthSending()) {
                 send();
             }
         }
     }
 
     private void send() {
-        PacketBatch batch = room.batch;
+        PacketBatch batch = layout.batch;
         long now = System.nanoTime();
         for (int from = 0; from < batch.count; ) {
             Peer peer = leaving(batch, from);
@@ -71,14 +71,14 @@ final class CrowdTransmit {
             while (to < batch.count && leaving(batch, to) == peer) {
                 to++;
             }
-            if (peer.seal(batch, from, to, room.mtu(), now, outbox) == SealOutcome.SEALED) {
+            if (peer.seal(batch, from, to, layout.mtu(), now, outbox) == SealOutcome.SEALED) {
                 sender.add(batch, from, to, peer, now);
             }
             from = to;
         }
         sender.flush(now);
-        sender.drain(outbox, room.mtu(), now);
-        room.keep(batch.count);
+        sender.drain(outbox, layout.mtu(), now);
+        layout.keep(batch.count);
     }
 
     private Peer leaving(PacketBatch batch, int index) {

@@ -29,7 +29,7 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.Peer;
 import warren.wireguard.Tai64n;
 
-/// What a socket sends, seen by another one for which the kernel joins datagrams.
+/// What a socket sends, seen by another one for which the kernel coalesces datagrams.
 @Timeout(180)
 final class SenderTest {
     private static final int STRIDE = 2048;
@@ -76,7 +76,7 @@ final class SenderTest {
     }
 
     @Test
-    void messagesThatLieApartLeaveAsOne() throws ErrnoException {
+    void nonContiguousMessagesAreSentAsOne() throws ErrnoException {
         place(7, 1000, 1000, 1000, 400); // backwards from the seventh place
         send();
         assertEquals(1, receive());
@@ -88,7 +88,7 @@ final class SenderTest {
     }
 
     @Test
-    void aShorterOneEndsTheMessage() throws ErrnoException {
+    void shorterDatagramEndsTheMessage() throws ErrnoException {
         place(7, 1000, 400, 1000, 1000, 1200);
         send();
         assertEquals(3, receive());
@@ -96,7 +96,7 @@ final class SenderTest {
     }
 
     @Test
-    void aFullBatchOfPiecesLeavesWhole() throws ErrnoException {
+    void fullBatchOfPiecesIsSentCompletely() throws ErrnoException {
         int[] lengths = new int[MOST];
         for (int i = 0; i < MOST; i++) {
             lengths[i] = i % 3 == 0 ? 100 : 200; // 100, then 200 200 100, 200 200 100, …

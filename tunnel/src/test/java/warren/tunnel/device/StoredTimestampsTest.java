@@ -25,7 +25,7 @@ class StoredTimestampsTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void aClockSetBackAcrossARestartDoesNotShow() {
+    void timestampsIncreaseDespiteClockResetAndRestart() {
         Tai64n before = next(restarted(KEY));
         now = now.minus(Duration.ofDays(400));
         assertTrue(next(restarted(KEY)).isAfter(before));
@@ -43,7 +43,7 @@ class StoredTimestampsTest {
     }
 
     @Test
-    void eachKeyHasAFileOfItsOwnerAlone() throws IOException {
+    void eachKeyHasAnOwnerOnlyFile() throws IOException {
         next(restarted(KEY));
         next(restarted(OTHER));
         try (var listing = Files.list(directory())) {
@@ -76,7 +76,7 @@ class StoredTimestampsTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeWrittenIsSurvived() throws IOException {
+    void toleratesAnUnwritableDirectory() throws IOException {
         Files.createFile(directory());
         StoredTimestamps timestamps = restarted(KEY);
         Tai64n first = next(timestamps);

@@ -34,7 +34,7 @@ final class CoalescerTest {
     }
 
     @Test
-    void joinsSplitPacketsToTheOriginal() {
+    void coalescingReversesSegmentation() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
@@ -52,14 +52,14 @@ final class CoalescerTest {
         }
     }
 
-    /// Whatever happens to the packets on the way, splitting the result restores the original
+    /// Whatever happens to the packets in transit, splitting the result restores the original
     /// packets, in order within each flow.
     @Test
-    void aTroubledStreamComesOutAsItCameIn() {
+    void impairedStreamRoundTrips() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
-            List<byte[]> packets = troubled(random);
+            List<byte[]> packets = impaired(random);
             List<byte[]> out = split(coalesce(packets));
             for (String flow : packets.stream().map(CoalescerTest::flowOf).toList()) {
                 assertArrayEquals(
@@ -71,7 +71,7 @@ final class CoalescerTest {
     }
 
     @Test
-    void aCorruptSegmentPassesAloneAndItsNeighboursJoin() {
+    void corruptSegmentPassesAloneAndNeighboursCoalesce() {
         InnerStream stream = new InnerStream(false, true, new byte[0], new byte[12]);
         List<byte[]> packets = stream.split(new byte[6_000], 1_000);
         packets.get(3)[700] ^= 1;
@@ -83,13 +83,13 @@ final class CoalescerTest {
     }
 
     @Test
-    void doesNotJoinPacketsThatDiffer() {
+    void doesNotCoalescePacketsThatDiffer() {
         for (int difference = 0; difference < 7; difference++) {
             InnerStream stream = new InnerStream(false, true, new byte[0], new byte[0]);
             byte[] first = stream.split(new byte[100], 100).getFirst();
             stream.sequence = difference == 0 ? 101 : 100;
             stream.identification = difference == 1 ? 2 : 1;
-            stream.typeOfService = difference == 2 ? 3 : 0; // a router met congestion
+            stream.typeOfService = difference == 2 ? 3 : 0; // ECN: congestion experienced
             stream.flags |= difference == 3 ? InnerHeader.ECE : 0;
             stream.flags |= difference == 4 ? InnerHeader.FIN : 0;
             stream.flags |= difference == 5 ? InnerHeader.CWR : 0;
@@ -229,7 +229,7 @@ final class CoalescerTest {
         List<byte[]> out = new ArrayList<>();
         Segmenter segmenter = new Segmenter();
         try (Arena confined = Arena.ofConfined()) {
-            BatchLayout room = new BatchLayout(confined);
+            BatchLayout layout = new BatchLayout(confined);
             MemorySegment memory = confined.allocate(VnetHeader.LENGTH + 65_535);
             int offset = headers.size() - packets.size();
             for (int i = 0; i < packets.size(); i++) {
@@ -237,13 +237,13 @@ final class CoalescerTest {
                 byte[] packet = packets.get(i);
                 MemorySegment.copy(packet, 0, memory, JAVA_BYTE, 10, packet.length);
                 assertTrue(segmenter.begin(memory, 0, packet.length));
-                room.clear(1420);
-                assertTrue(segmenter.fill(room));
-                for (int k = 0; k < room.batch.count; k++) {
+                layout.clear(1420);
+                assertTrue(segmenter.fill(layout));
+                for (int k = 0; k < layout.batch.count; k++) {
                     out.add(
-                            room.batch
+                            layout.batch
                                     .memory
-                                    .asSlice(room.batch.offset[k], room.batch.length[k])
+                                    .asSlice(layout.batch.offset[k], layout.batch.length[k])
                                     .toArray(JAVA_BYTE));
                 }
             }
@@ -251,7 +251,7 @@ final class CoalescerTest {
         return out;
     }
 
-    private static List<byte[]> troubled(Random random) {
+    private static List<byte[]> impaired(Random random) {
         List<byte[]> packets = new ArrayList<>();
         boolean v6 = random.nextBoolean();
         for (int port = 4000; port < 4003; port++) {
@@ -281,8 +281,8 @@ final class CoalescerTest {
                 .toList();
     }
 
-    /// Duplicates of an unfragmentable datagram are joined although their identification does not
-    /// count up. When split again, each gets one of its own.
+    /// Duplicates of an unfragmentable datagram are coalesced although their IP ID does not
+    /// increment. When split again, each gets one of its own.
     private static byte[] withoutIdentification(byte[] packet) {
         byte[] copy = packet.clone();
         if (copy[0] == 0x45) {

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Writes and splits inner packets the slow way, byte by byte after the RFCs, to compare with the
-/// packet path. A super-packet has the sum of its pseudo header in the checksum field.
+/// Writes and splits inner packets the slow way, byte by byte following the RFCs, to compare with
+/// the packet path. A super-packet has the sum of its pseudo header in the checksum field.
 public final class InnerStream {
     public final boolean v6;
     public final boolean tcp;
@@ -121,7 +121,7 @@ public final class InnerStream {
         return out.array();
     }
 
-    /// Makes the checksums of a changed packet right again.
+    /// Recomputes the checksums of a changed packet.
     void repair(byte[] packet) {
         int addresses = v6 ? 8 : 12;
         if (!v6) {

@@ -22,7 +22,7 @@ final class SegmenterTest {
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment incoming = arena.allocate(VnetHeader.LENGTH + 65_535);
-    private final BatchLayout room = new BatchLayout(arena);
+    private final BatchLayout layout = new BatchLayout(arena);
     private final Segmenter segmenter = new Segmenter();
 
     @AfterEach
@@ -31,7 +31,7 @@ final class SegmenterTest {
     }
 
     @Test
-    void splitsAsSlowCodeDoesWhateverTheHeaders() {
+    void matchesTheReferenceForAnyHeaders() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 2_000; round++) {
@@ -56,9 +56,9 @@ final class SegmenterTest {
             new Random(1).nextBytes(payload);
             put(stream.superPacket(payload));
             VnetHeader.writeGso(incoming, 0, 0, 0, 0, stream.start(), tcp ? 16 : 6);
-            room.clear(MTU);
+            layout.clear(MTU);
             assertTrue(segmenter.begin(incoming, 0, stream.headers() + payload.length));
-            assertTrue(segmenter.fill(room));
+            assertTrue(segmenter.fill(layout));
             assertArrayEquals(stream.split(payload, 9_000).getFirst(), taken().getFirst());
         }
     }
@@ -71,29 +71,29 @@ final class SegmenterTest {
             random.nextBytes(packet);
             put(packet);
             VnetHeader.writeNone(incoming, 0);
-            room.clear(MTU);
+            layout.clear(MTU);
             assertTrue(segmenter.begin(incoming, 0, length));
-            assertTrue(segmenter.fill(room));
+            assertTrue(segmenter.fill(layout));
             assertArrayEquals(packet, taken().getFirst());
         }
     }
 
     @Test
-    void sealedMessagesLieDirectlyBehindEachOther() {
+    void sealedMessagesAreContiguous() {
         InnerStream stream = new InnerStream(false, true, new byte[0], new byte[12]);
         put(stream.superPacket(new byte[20_000]));
         VnetHeader.writeGso(incoming, 0, 1, stream.headers(), 1_368, stream.start(), 16);
-        room.clear(MTU);
+        layout.clear(MTU);
         assertTrue(segmenter.begin(incoming, 0, stream.headers() + 20_000));
-        assertTrue(segmenter.fill(room));
-        for (int i = 1; i < room.batch.count; i++) {
-            int sealed = 16 + Keypair.paddedLength(room.batch.length[i - 1], MTU) + 16;
-            assertEquals(room.batch.offset[i - 1] + sealed, room.batch.offset[i]);
+        assertTrue(segmenter.fill(layout));
+        for (int i = 1; i < layout.batch.count; i++) {
+            int sealed = 16 + Keypair.paddedLength(layout.batch.length[i - 1], MTU) + 16;
+            assertEquals(layout.batch.offset[i - 1] + sealed, layout.batch.offset[i]);
         }
     }
 
     @Test
-    void headersThatDoNotAgreeAreRefused() {
+    void inconsistentHeadersAreRefused() {
         InnerStream stream = new InnerStream(false, true, new byte[0], new byte[0]);
         int length = stream.headers() + 3_000;
         put(stream.superPacket(new byte[3_000]));
@@ -124,10 +124,10 @@ final class SegmenterTest {
             int start = random.nextInt(80);
             VnetHeader.writeGso(incoming, 0, type, 0, size, start, type == 5 ? 6 : 16);
             if (segmenter.begin(incoming, 0, packet.length)) {
-                room.clear(MTU);
-                while (!segmenter.fill(room)) {
-                    assertTrue(room.batch.count > 0, "seed " + seed);
-                    room.clear(MTU);
+                layout.clear(MTU);
+                while (!segmenter.fill(layout)) {
+                    assertTrue(layout.batch.count > 0, "seed " + seed);
+                    layout.clear(MTU);
                 }
             }
         }
@@ -152,10 +152,10 @@ final class SegmenterTest {
                 stream.tcp ? 16 : 6);
         assertTrue(segmenter.begin(incoming, 0, packet.length));
         List<byte[]> packets = new ArrayList<>();
-        room.clear(MTU);
-        while (!segmenter.fill(room)) {
+        layout.clear(MTU);
+        while (!segmenter.fill(layout)) {
             packets.addAll(taken());
-            room.clear(MTU);
+            layout.clear(MTU);
         }
         packets.addAll(taken());
         return packets;
@@ -163,11 +163,11 @@ final class SegmenterTest {
 
     private List<byte[]> taken() {
         List<byte[]> packets = new ArrayList<>();
-        for (int i = 0; i < room.batch.count; i++) {
+        for (int i = 0; i < layout.batch.count; i++) {
             packets.add(
-                    room.batch
+                    layout.batch
                             .memory
-                            .asSlice(room.batch.offset[i], room.batch.length[i])
+                            .asSlice(layout.batch.offset[i], layout.batch.length[i])
                             .toArray(JAVA_BYTE));
         }
         return packets;

@@ -19,27 +19,27 @@ class DirectoryWatchTest {
     @TempDir Path directory;
 
     @Test
-    void tellsOfEachChangeOnceAndThenWaits() throws Exception {
-        Semaphore told = new Semaphore(0);
+    void reportsEachChangeOnce() throws Exception {
+        Semaphore notified = new Semaphore(0);
         DirectoryWatch watch = DirectoryWatch.of(directory);
-        Thread waiting = Thread.ofPlatform().start(() -> tell(watch, told));
+        Thread waiting = Thread.ofPlatform().start(() -> notifyChanges(watch, notified));
         int changes = 5;
         for (int i = 0; i < changes; i++) {
             Files.createFile(directory.resolve("name" + i));
-            assertTrue(told.tryAcquire(10, TimeUnit.SECONDS), "change " + i);
+            assertTrue(notified.tryAcquire(10, TimeUnit.SECONDS), "change " + i);
         }
         watch.close();
         waiting.join();
         assertTrue(
-                told.availablePermits() == 0,
-                "told " + told.availablePermits() + " times too often");
+                notified.availablePermits() == 0,
+                "notified " + notified.availablePermits() + " times too often");
     }
 
-    private static void tell(DirectoryWatch watch, Semaphore told) {
+    private static void notifyChanges(DirectoryWatch watch, Semaphore notified) {
         try {
             while (true) {
                 watch.await();
-                told.release();
+                notified.release();
             }
         } catch (ClosedWatchServiceException | InterruptedException _) {
             return;

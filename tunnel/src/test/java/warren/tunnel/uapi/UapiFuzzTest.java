@@ -47,7 +47,7 @@ class UapiFuzzTest {
     private static DeviceState read(byte[] stream) {
         try (UapiInput input = new UapiInput(new ByteArrayInputStream(stream))) {
             return UapiStateCodec.read(input, "get fuzz");
-        } catch (IOException _) { // the exception that a client throws if a device talks nonsense
+        } catch (IOException _) { // the exception that a client throws for an invalid response
             return null;
         }
     }

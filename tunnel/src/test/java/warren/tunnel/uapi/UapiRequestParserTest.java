@@ -27,7 +27,7 @@ class UapiRequestParserTest {
     private static final String KEY_B = "b2".repeat(32);
 
     @Test
-    void readsEveryKeyThatASetMayHave() throws IOException {
+    void readsEverySetKey() throws IOException {
         UapiRequest request =
                 only(
                         "set=1",
@@ -136,12 +136,12 @@ class UapiRequestParserTest {
 
     @ParameterizedTest
     @CsvSource({"listen_port,71", "'listen_port 1',71", "nosuch=1,22"})
-    void answersAsWireguardGoDoesToALineItCannotRead(String line, int errno) throws IOException {
+    void unparsableLineGetsWireguardGoErrno(String line, int errno) throws IOException {
         assertEquals(new Refused(errno, false), only("set=1", line, ""));
     }
 
     @Test
-    void skipsTheRestOfARefusedRequestAndGoesOn() throws IOException {
+    void skipsTheRestOfARefusedRequest() throws IOException {
         try (UapiRequestParser parser =
                 parser("set=1\nbad\nlisten_port=x\nlisten_port=1\n\nget=1\n\n")) {
             assertEquals(new Refused(Errno.EPROTO, false), parser.next());
@@ -150,7 +150,7 @@ class UapiRequestParserTest {
     }
 
     @Test
-    void refusesAGetWithSomethingBehindIt() throws IOException {
+    void refusesAGetWithTrailingLines() throws IOException {
         try (UapiRequestParser parser = parser("get=1\nx=1\n\nget=1\n\n")) {
             assertEquals(new Refused(Errno.EINVAL, false), parser.next());
             assertEquals(Simple.GET, parser.next());
@@ -159,7 +159,7 @@ class UapiRequestParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "get=2\n\n", "GET / HTTP/1.1\r\n\r\n", "get=1", "get=1\n"})
-    void hangsUpOnAnInvalidRequest(String stream) throws IOException {
+    void disconnectsOnAnInvalidRequest(String stream) throws IOException {
         try (UapiRequestParser parser = parser(stream)) {
             assertEquals(Simple.HANG_UP, parser.next());
         }

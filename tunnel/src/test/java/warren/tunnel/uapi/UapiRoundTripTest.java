@@ -29,7 +29,7 @@ import warren.net.PublicKey;
 
 class UapiRoundTripTest {
     @Test
-    void aStateReadsAsItWasWritten() throws IOException {
+    void stateRoundTrips() throws IOException {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
@@ -39,7 +39,7 @@ class UapiRoundTripTest {
     }
 
     @Test
-    void aChangeReadsAsTheLinesItMeans() throws IOException {
+    void changeParsesToTheExpectedLines() throws IOException {
         PublicKey a = PublicKey.ofHex("a1".repeat(32));
         PublicKey b = PublicKey.ofHex("b2".repeat(32));
         Endpoint endpoint = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
@@ -83,16 +83,16 @@ class UapiRoundTripTest {
                         new UapiLine.AddAllowedIp(ula),
                         new UapiLine.SelectPeer(a),
                         UapiLine.Flag.REMOVE);
-        assertEquals(expected, relines(change));
+        assertEquals(expected, roundTrip(change));
     }
 
     @Test
     void anUnchangedDeviceIsAnEmptyRequest() throws IOException {
-        assertEquals(List.of(), relines(DeviceConfig.unchanged()));
+        assertEquals(List.of(), roundTrip(DeviceConfig.unchanged()));
     }
 
     @Test
-    void anAnswerOfANewerDeviceIsStillReadable() throws IOException {
+    void responseOfANewerDeviceIsReadable() throws IOException {
         DeviceState state = read("listen_port=7\nnovelty=1\nerrno=0\n\n");
         assertEquals(new DeviceState(null, 7, 0, List.of()), state);
     }
@@ -105,7 +105,7 @@ class UapiRoundTripTest {
     }
 
     @Test
-    void anAnswerWithoutEndOrErrnoIsAFailure() {
+    void responseWithoutEndOrErrnoFails() {
         for (String answer :
                 List.of(
                         "",
@@ -140,7 +140,7 @@ class UapiRoundTripTest {
         }
     }
 
-    private static List<UapiLine> relines(DeviceConfig change) throws IOException {
+    private static List<UapiLine> roundTrip(DeviceConfig change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiConfigWriter.write(change, out);
             byte[] bytes = new byte[out.bytes().remaining()];

@@ -72,7 +72,7 @@ class UapiServerTest {
     }
 
     @Test
-    void aClientHearsTheErrno() {
+    void clientReceivesTheErrno() {
         target.errno = Errno.EADDRINUSE;
         UapiException refused =
                 assertThrows(
@@ -93,7 +93,7 @@ class UapiServerTest {
     }
 
     @Test
-    void aRefusedOrCutRequestChangesNothing() throws IOException {
+    void refusedOrTruncatedRequestChangesNothing() throws IOException {
         try (SocketChannel connection = connect()) {
             exchange(connection, "set=1\nfwmark=1\nlisten_port=x\n\n");
         }
@@ -115,7 +115,7 @@ class UapiServerTest {
     }
 
     @Test
-    void tooManyConnectionsAreTurnedAwayAndTheOthersStay() throws IOException {
+    void onlyExcessConnectionsAreRejected() throws IOException {
         List<SocketChannel> open = new ArrayList<>();
         try {
             for (int i = 0; i < UapiLimits.CONNECTIONS; i++) {
@@ -134,7 +134,7 @@ class UapiServerTest {
     }
 
     @Test
-    void theSocketIsItsOwnersAlone() throws IOException {
+    void socketIsOwnerOnly() throws IOException {
         assertEquals(
                 "rw-------",
                 PosixFilePermissions.toString(
@@ -148,7 +148,7 @@ class UapiServerTest {
     }
 
     @Test
-    void aSocketThatAnswersIsNotTaken() {
+    void liveSocketIsNotReplaced() {
         IOException refused =
                 assertThrows(IOException.class, () -> UapiSocket.open(directory, "wtn0").close());
         assertTrue(refused.getMessage().contains("already running"), refused.getMessage());
@@ -156,7 +156,7 @@ class UapiServerTest {
     }
 
     @Test
-    void aSocketThatADeadProcessLeftIsReplaced() throws IOException {
+    void staleSocketIsReplaced() throws IOException {
         Path path = directory.resolve("wtn1.sock");
         try (var dead = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             dead.bind(UnixDomainSocketAddress.of(path));

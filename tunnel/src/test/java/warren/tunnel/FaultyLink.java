@@ -18,10 +18,10 @@ import warren.net.IpAddress;
 import warren.tunnel.packet.BatchSize;
 import warren.wireguard.MessageLayout;
 
-/// A wire between two devices of this machine. Once told to, it reorders, duplicates or changes
-/// messages with payload, and joins them as the kernel does: equal lengths in one message.
-/// Handshakes and keepalives always pass unchanged.
-final class Meddler implements AutoCloseable {
+/// A faulty link between two devices of this machine. Once enabled, it reorders, duplicates or
+/// corrupts messages with payload, and coalesces them as the kernel does: equal lengths in one
+/// message. Handshakes and keepalives always pass unchanged.
+final class FaultyLink implements AutoCloseable {
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
     private static final int MESSAGES = 64;
 
@@ -30,8 +30,8 @@ final class Meddler implements AutoCloseable {
 
     private final Random random;
     private final UdpPort port = UdpPort.open(0);
-    private final Thread thread = Thread.ofPlatform().name("meddler").unstarted(this::run);
-    private volatile boolean meddling;
+    private final Thread thread = Thread.ofPlatform().name("faulty-link").unstarted(this::run);
+    private volatile boolean faulty;
     private volatile boolean ended;
     private final AtomicInteger seen = new AtomicInteger();
     private final AtomicInteger corrupted = new AtomicInteger();
@@ -46,7 +46,7 @@ final class Meddler implements AutoCloseable {
         }
     }
 
-    Meddler(Random random) throws ErrnoException {
+    FaultyLink(Random random) throws ErrnoException {
         this.random = random;
     }
 
@@ -61,8 +61,8 @@ final class Meddler implements AutoCloseable {
         thread.start();
     }
 
-    void meddle() {
-        meddling = true;
+    void injectFaults() {
+        faulty = true;
     }
 
     /// How many messages with payload arrived.
@@ -106,8 +106,8 @@ final class Meddler implements AutoCloseable {
     private void forward(List<Message> burst) throws ErrnoException {
         List<Message> plain = burst.stream().filter(each -> !each.carriesPayload()).toList();
         List<Message> payload = burst.stream().filter(Message::carriesPayload).toList();
-        if (meddling) {
-            payload = meddled(payload);
+        if (faulty) {
+            payload = withFaults(payload);
         }
         send(plain);
         send(payload);
@@ -116,7 +116,7 @@ final class Meddler implements AutoCloseable {
 
     /// Damages one message in half of the bursts by a flipped bit, and duplicates one in half of
     /// them.
-    private List<Message> meddled(List<Message> burst) {
+    private List<Message> withFaults(List<Message> burst) {
         if (burst.isEmpty()) {
             return burst;
         }

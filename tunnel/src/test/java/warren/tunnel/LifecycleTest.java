@@ -20,10 +20,10 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.tunnel.device.Queues;
 
-/// How tunnel processes start, follow their interface, and end.
+/// How tunnel processes start, follow their interface, and exit.
 @Tag("root")
 @Timeout(120)
-class LifeTest {
+class LifecycleTest {
     private TestNode node;
 
     @BeforeEach
@@ -37,7 +37,7 @@ class LifeTest {
     }
 
     @Test
-    void returnsWhenTheInterfaceIsThereAndStays() throws Exception {
+    void daemonisesOnceTheInterfaceExists() throws Exception {
         node.run(TestNode.warren("wtn0"));
         assertTrue(node.hasLink("wtn0"));
         assertTrue(node.run("wg show wtn0").contains("interface: wtn0"));
@@ -48,7 +48,7 @@ class LifeTest {
     }
 
     @Test
-    void endsWhenItsSocketIsRemoved() throws Exception {
+    void exitsWhenItsSocketIsRemoved() throws Exception {
         Process tunnel = node.startTunnel("wtn0");
         node.run("rm /run/wireguard/wtn0.sock");
         assertEquals(0, exitCode(tunnel));
@@ -56,7 +56,7 @@ class LifeTest {
     }
 
     @Test
-    void endsWhenItsInterfaceIsDeletedWhileInUse() throws Exception {
+    void exitsWhenItsInterfaceIsDeletedWhileInUse() throws Exception {
         Process tunnel = node.startTunnel("wtn0");
         node.run("ip link set wtn0 up");
         node.run("ip link del wtn0");
@@ -67,7 +67,7 @@ class LifeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT"})
-    void endsOnASignal(String signal) throws Exception {
+    void exitsOnASignal(String signal) throws Exception {
         Process tunnel = node.startTunnel("wtn0");
         node.run("ip link set wtn0 up");
         node.run("pkill -" + signal + " -f TunnelMain");
@@ -77,7 +77,7 @@ class LifeTest {
     }
 
     @Test
-    void takesOverFromAKilledOneAndRefusesBesideALiveOne() throws Exception {
+    void replacesAKilledTunnelButNotARunningOne() throws Exception {
         Process killed = node.startTunnel("wtn0");
         node.run("pkill -KILL -f TunnelMain");
         exitCode(killed);
@@ -94,7 +94,7 @@ class LifeTest {
     }
 
     @Test
-    void doesNotTakeSomebodyElsesInterface() throws Exception {
+    void doesNotTakeOverAForeignInterface() throws Exception {
         node.run("ip tuntap add wtn0 mode tun");
         Command.Result refused = node.attempt(TestNode.warren("wtn0"));
         assertEquals(WireguardProcess.FAILED, refused.exit());
@@ -162,7 +162,7 @@ class LifeTest {
                 "until [ -e /run/wireguard/wtn0.sock ]; do :; done; ip link set wtn0 netns wtnin",
                 "until ip link set wtn0 netns wtnin 2>/dev/null; do :; done",
             })
-    void theInterfaceMayMoveAsSoonAsItIsSeen(String move) throws Exception {
+    void interfaceMayMoveAsSoonAsItAppears(String move) throws Exception {
         node.run("ip netns add wtnin");
         List<String> command = new ArrayList<>(List.of("env", Queues.VARIABLE + "=4"));
         command.addAll(List.of(TestNode.warren("-f", "wtn0")));
