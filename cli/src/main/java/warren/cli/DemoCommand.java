@@ -43,7 +43,7 @@ final class DemoCommand {
                         launcher());
         DemoRun demo = new DemoRun(options, console.in(), console.out(), console.err());
         return switch (demo.run()) {
-            case HELD -> Exit.DONE;
+            case PASSED -> Exit.DONE;
             case CHECKS_FAILED -> Exit.FAILED;
             case INTERRUPTED -> Exit.INTERRUPTED;
         };

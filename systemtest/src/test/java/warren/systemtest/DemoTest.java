@@ -26,7 +26,7 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Machine;
 
-/// `warren demo`: its claims hold, and it leaves nothing behind.
+/// `warren demo`: its checks pass, and it leaves nothing behind.
 @Tag("root")
 final class DemoTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -48,36 +48,37 @@ final class DemoTest {
     private void start(String... options) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(Dist.launcher(), "demo");
         builder.command().addAll(List.of(options));
-        builder.environment().remove("WARREN_JAVA_OPTS"); // here are the flags that users have
+        builder.environment().remove("WARREN_JAVA_OPTS"); // run with the users' JVM flags
         builder.environment().put("DOCKER_CONTEXT", "must-be-ignored");
         demo = builder.start();
     }
 
     @AfterEach
-    void endDemo() throws InterruptedException {
+    void killDemo() throws InterruptedException {
         demo.destroyForcibly().waitFor();
     }
 
     @Test
-    void allItsClaimsHold() throws Exception {
-        allHold("--nodes=2");
+    void allChecksPass() throws Exception {
+        assertChecksPass("--nodes=2");
     }
 
     @Test
     @Tag("long")
-    void allHoldWithDocker() throws Exception {
-        allHold("--docker");
+    void allChecksPassWithDocker() throws Exception {
+        assertChecksPass("--docker");
     }
 
-    private void allHold(String option) throws Exception {
+    private void assertChecksPass(String option) throws Exception {
         start("--json", option);
-        Future<List<String>> story =
+        Future<List<String>> narration =
                 CompletableFuture.supplyAsync(() -> demo.errorReader().lines().toList());
         String out = new String(demo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertTrue(demo.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         assertEquals(0, demo.exitValue(), out);
-        boolean byDocker = story.get().stream().anyMatch(line -> line.contains("$ docker run "));
-        assertEquals(option.equals("--docker"), byDocker, story.get()::toString);
+        boolean byDocker =
+                narration.get().stream().anyMatch(line -> line.contains("$ docker run "));
+        assertEquals(option.equals("--docker"), byDocker, narration.get()::toString);
         JsonNode result = JsonMapper.shared().readTree(out);
         assertTrue(result.path("ok").booleanValue(), out);
         assertEquals(2, result.path("nodes").size());
@@ -97,14 +98,14 @@ final class DemoTest {
         // A container that mounts the same path must not keep the demo's directory in place.
         try (Machine container = new Machine("container")) {
             container.sh("mount -t tmpfs other /etc/warren");
-            interruptAt("The cluster");
+            interruptAt("Form the cluster");
         }
     }
 
     @ParameterizedTest
     @Tag("long")
-    @ValueSource(strings = {"A LAN", "The containers"})
-    void likewiseAtOtherSteps(String step) throws Exception {
+    @ValueSource(strings = {"Create a LAN", "Attach a container"})
+    void leavesNothingWhenInterruptedAtOtherSteps(String step) throws Exception {
         interruptAt(step);
     }
 
@@ -123,7 +124,7 @@ final class DemoTest {
     }
 
     @Test
-    void leavesNoProcessWhenKilledAndTheNextDemoRemovesTheRest() throws Exception {
+    void nextDemoCleansUpAfterAKilledOne() throws Exception {
         start("--nodes=2");
         try {
             Await.until(

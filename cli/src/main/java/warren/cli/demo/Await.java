@@ -33,6 +33,7 @@ final class Await {
             }
             Thread.sleep(PAUSE_MILLIS);
         }
-        throw new DemoException("waited " + limit.toSeconds() + " s in vain: " + what + last);
+        throw new DemoException(
+                "timed out after " + limit.toSeconds() + " s waiting for " + what + last);
     }
 }

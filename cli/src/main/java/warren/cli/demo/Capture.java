@@ -26,8 +26,8 @@ final class Capture {
 
     /// Captures whole packets on an interface. Returns once tcpdump listens.
     static Capture start(Netns netns, String link, Path file, Cleanup cleanup) throws IOException {
-        // -Z root: Debian's tcpdump drops root before it opens the file, and the directory is open
-        // only to root.
+        // -Z root: Debian's tcpdump drops root before it opens the file, and only root can access
+        // the directory.
         Process tcpdump =
                 new ProcessBuilder(
                                 netns.inside(

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What a capture of the LAN holds, as tcpdump's filters tell its frames apart. They look into UDP
-/// over IPv4 alone, and the demo's LAN has nothing else. Immutable.
+/// Packet counts of a LAN capture, classified by tcpdump filters. They inspect UDP only over IPv4,
+/// which is all that the demo's LAN carries. Immutable.
 ///
-/// @param frames all of them
+/// @param frames all frames
 /// @param ip all IP packets
-/// @param wireguardHandshakes WireGuard's messages of the types 1 to 3 (whitepaper, section 5.4)
-/// @param wireguardData those of type 4, which carry packets
-/// @param probes what the agents measure paths with, on the same ports
+/// @param wireguardHandshakes WireGuard messages of types 1 to 3 (whitepaper, section 5.4)
+/// @param wireguardData messages of type 4, which carry packets
+/// @param probes the agents' path probes, on the same ports
 /// @param reconnects packets of the encrypted join exchange, which a node repeats when an
 ///     overloaded peer seems lost
-/// @param marked frames in which the marker can be read: it is in each once
+/// @param marked frames with the marker in plaintext; each contains it once
 /// @param dropped packets that the kernel dropped before tcpdump could read them
 record CaptureSummary(
         int frames,
@@ -30,7 +30,7 @@ record CaptureSummary(
         int arp,
         int marked,
         int dropped) {
-    /// With what the payload begins: in WireGuard's messages with the type and three zero bytes.
+    /// The first payload bytes: in WireGuard messages, the type and three zero bytes.
     private static final String BETWEEN_TUNNELS =
             "udp src port 51820 and udp dst port 51820 and udp[8:4] = ";
 

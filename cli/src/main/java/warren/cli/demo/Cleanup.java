@@ -16,7 +16,7 @@ final class Cleanup {
 
     private final Deque<Step> steps = new ArrayDeque<>();
 
-    /// Call it before creating the thing, so that a half-created one is removed too.
+    /// Call it before creating the resource, so that a half-created one is removed too.
     void later(Step step) {
         steps.push(step);
     }

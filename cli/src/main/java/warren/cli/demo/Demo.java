@@ -22,7 +22,7 @@ final class Demo {
     private final List<DemoNode> nodes = new ArrayList<>();
     private final List<Netns> containers = new ArrayList<>();
 
-    /// Of each node; empty without `--docker`.
+    /// One per node; empty without `--docker`.
     private final List<DemoDocker> dockers = new ArrayList<>();
 
     /// Distinguishes the namespaces of demos that run at the same time.
@@ -40,8 +40,8 @@ final class Demo {
         narration.title(
                 "Warren demo: "
                         + options.nodes()
-                        + " nodes on this machine, nothing simulated. Each node is a network");
-        narration.title("namespace with its own daemon; the machine's own network is not touched.");
+                        + " real nodes on this machine. Each node is a network namespace");
+        narration.title("with its own agent. The host's network is not changed.");
         Underlay underlay = build(directory);
         if (options.docker()) {
             startDocker(directory);
@@ -55,21 +55,21 @@ final class Demo {
         awaitEachOther();
         attachContainers();
         pingAcross();
-        judge(capture);
-        compare(bare);
-        showStockTool();
+        checkCapture(capture);
+        measureThroughput(bare);
+        showWg();
         return result;
     }
 
     /// The last log lines of the agents, for a demo that failed.
     List<String> logTail() {
-        List<String> words = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         for (DemoNode node : nodes) {
             for (String line : node.logTail(LOG_LINES)) {
-                words.add(node.name() + ": " + line);
+                lines.add(node.name() + ": " + line);
             }
         }
-        return words;
+        return lines;
     }
 
     private Path temporaryDirectory() throws IOException {
@@ -79,10 +79,10 @@ final class Demo {
     }
 
     private Underlay build(Path directory) throws IOException, InterruptedException {
-        narration.step("A LAN, and " + options.nodes() + " nodes on it, each with a container");
-        List<Path> places =
+        narration.step("Create a LAN with " + options.nodes() + " nodes");
+        List<Path> directories =
                 options.docker() ? PrivateDirectories.WITH_DOCKER : PrivateDirectories.ALL;
-        PrivateDirectories.prepare(places, cleanup);
+        PrivateDirectories.prepare(directories, cleanup);
         if (options.docker()) {
             cleanup.later(() -> DemoDocker.removeGroups(prefix));
         }
@@ -93,7 +93,7 @@ final class Demo {
             nodes.add(new DemoNode(nodeName(i), netns, address, options.launcher(), directory));
         }
         for (DemoNode node : nodes) {
-            node.boot(places, cleanup);
+            node.boot(directories, cleanup);
             narration.line("%s  %s on the LAN", node.name(), node.underlayAddress());
         }
         return underlay;
@@ -111,7 +111,7 @@ final class Demo {
     /// @return the throughput of the bare LAN in Mbit/s
     private long withoutWarren(Underlay underlay, Path directory)
             throws IOException, InterruptedException {
-        narration.step("Without Warren: what a tap on that LAN can read");
+        narration.step("Capture a ping on the LAN without Warren");
         Netns from = nodes.get(0).netns();
         String address = nodes.get(1).underlayAddress();
         Capture capture =
@@ -122,8 +122,7 @@ final class Demo {
         result.before(summary);
         narration.line("%s$ %s %s", nodes.get(0).name(), Ping.COMMAND, address);
         narration.line(
-                "   %d of %d answered, %.2f ms",
-                ping.received(), ping.sent(), ping.averageMillis());
+                "   %d of %d replies, %.2f ms", ping.received(), ping.sent(), ping.averageMillis());
         narration.line(
                 "tcpdump on the LAN: %d IP packets, \"%s\" readable in %d of them",
                 summary.ip(), Ping.MARKER, summary.marked());
@@ -131,7 +130,7 @@ final class Demo {
     }
 
     private void formCluster() throws IOException, InterruptedException {
-        narration.step("The cluster: one node makes it, the others join with its token");
+        narration.step("Form the cluster: one node creates it, the others join with its token");
         for (DemoNode node : nodes) {
             node.launchAgent();
         }
@@ -141,7 +140,7 @@ final class Demo {
         DemoNode first = nodes.getFirst();
         first.warren("", "init", "--name", first.name());
         narration.line("%s$ warren init", first.name());
-        introduce(0);
+        printNode(0);
         String token = first.warren("", "token");
         for (int i = 1; i < nodes.size(); i++) {
             DemoNode node = nodes.get(i);
@@ -149,26 +148,24 @@ final class Demo {
             node.warren(token, "join", "-", "--name", node.name());
             double seconds = (System.nanoTime() - start) / 1e9;
             narration.line(
-                    "%s$ warren join -                  # the token on stdin; %.1f s",
+                    "%s$ warren join -                  # token on stdin; %.1f s",
                     node.name(), seconds);
-            introduce(i);
+            printNode(i);
         }
     }
 
     private void awaitEachOther() throws IOException, InterruptedException {
         double seconds =
-                Await.until(
-                        "every node to see every other alive", CONVERGENCE_LIMIT, this::allSeeAll);
+                Await.until("all nodes to see each other", CONVERGENCE_LIMIT, this::allSeeAll);
         narration.line(
-                "tcpdump listens on the LAN from here; every node sees every other alive after %.1f s",
-                seconds);
+                "tcpdump is now capturing the LAN; all nodes see each other after %.1f s", seconds);
     }
 
-    private void introduce(int index) throws IOException {
+    private void printNode(int index) throws IOException {
         DemoNode node = nodes.get(index);
         NodeStatus status = node.client().status().node();
         if (status == null) {
-            throw new DemoException(node.name() + " has joined no cluster");
+            throw new DemoException(node.name() + " has not joined a cluster");
         }
         result.node(node, status, containerAddress(index));
         narration.line("   WireGuard key  %s  (%s)", status.publicKey(), status.tunnel());
@@ -187,7 +184,7 @@ final class Demo {
     }
 
     private void attachContainers() throws IOException, InterruptedException {
-        narration.step("The containers");
+        narration.step("Attach a container to each node");
         for (int i = 0; i < nodes.size(); i++) {
             containers.add(options.docker() ? runByDocker(i) : attach(i));
         }
@@ -231,77 +228,74 @@ final class Demo {
     }
 
     private void pingAcross() throws IOException, InterruptedException {
-        narration.step("From container to container, with the same marker");
+        narration.step("Ping between containers with the same marker");
         for (int i = 1; i < nodes.size(); i++) {
             Netns from = containers.getFirst();
             String address = containerAddress(i);
             if (options.docker()) {
                 String found = dockers.getFirst().lookUp(containerName(0), containerName(i));
-                narration.line(
-                        "%s finds %s by its name: %s", containerName(0), containerName(i), found);
+                narration.line("%s resolves %s to %s", containerName(0), containerName(i), found);
             }
             double first = Ping.awaitAnswer(from, address, Duration.ofSeconds(30));
             Ping ping = Ping.run(from, address);
             result.ping(address, ping);
             narration.line("%s$ %s %s", containerName(0), Ping.COMMAND, address);
             narration.line(
-                    "   %d of %d answered, %.2f ms (the first answer came after %.1f s)",
+                    "   %d of %d replies, %.2f ms (first reply after %.1f s)",
                     ping.received(), ping.sent(), ping.averageMillis(), first);
         }
     }
 
-    private void judge(Capture capture) throws IOException, InterruptedException {
+    private void checkCapture(Capture capture) throws IOException, InterruptedException {
         CaptureSummary summary = capture.stop(Ping.MARKER);
         result.after(summary);
-        narration.step("What the tap on the LAN saw since the join");
+        narration.step("Check the LAN capture since the join");
         narration.line("%6d  frames, %d missed by tcpdump", summary.frames(), summary.dropped());
         narration.line(
-                "%6d  IP packets from UDP 51820 to UDP 51820 in WireGuard's form: %d handshake, %d data",
+                "%6d  WireGuard packets on UDP port 51820: %d handshake, %d data",
                 summary.wireguard(), summary.wireguardHandshakes(), summary.wireguardData());
-        narration.line("%6d  probes of the path between the nodes, no data", summary.probes());
+        narration.line("%6d  path probes (no user data)", summary.probes());
         if (summary.reconnects() > 0) {
             narration.line(
-                    "%6d  TCP packets of nodes reconnecting, encrypted", summary.reconnects());
+                    "%6d  TCP packets from reconnecting nodes (encrypted)", summary.reconnects());
         }
-        narration.line("%6d  IP packets of any other kind", summary.otherIp());
-        narration.line("%6d  ARP frames: who has which address on the LAN, no data", summary.arp());
-        narration.line("%6d  frames of any other kind", summary.otherFrames());
-        narration.line("%6d  frames in which \"%s\" can be read", summary.marked(), Ping.MARKER);
+        narration.line("%6d  other IP packets", summary.otherIp());
+        narration.line("%6d  ARP frames (no user data)", summary.arp());
+        narration.line("%6d  other frames", summary.otherFrames());
+        narration.line("%6d  frames with \"%s\" readable", summary.marked(), Ping.MARKER);
     }
 
-    private void compare(long bare) throws IOException, InterruptedException {
-        narration.step("Throughput: iperf3, one TCP stream");
+    private void measureThroughput(long bare) throws IOException, InterruptedException {
+        narration.step("Measure throughput: iperf3, one TCP stream");
         long overlay =
                 Throughput.measure(
                                 containers.get(0), containers.get(1), containerAddress(1), cleanup)
                         .megabits();
         result.throughput(bare, overlay);
         narration.line("%,9d Mbit/s  from container to container", overlay);
-        narration.line(
-                "%,9d Mbit/s  on the bare LAN, without encryption and without leaving the kernel",
-                bare);
+        narration.line("%,9d Mbit/s  directly on the LAN (unencrypted, in the kernel)", bare);
     }
 
-    /// Shows the output of the stock `wg`, which knows nothing of Warren.
-    private void showStockTool() throws IOException, InterruptedException {
+    /// Shows the output of the unmodified `wg`.
+    private void showWg() throws IOException, InterruptedException {
         DemoNode node = nodes.getFirst();
         Tool.Output shown = Tool.output(node.inside("wg", "show"), "", Duration.ofSeconds(10));
         if (shown.succeeded()) {
-            narration.step("The stock tool on " + node.name() + ": wg show");
+            narration.step("Inspect " + node.name() + " with the standard tool: wg show");
             shown.out().strip().lines().limit(16).forEach(line -> narration.line("%s", line));
         }
     }
 
-    /// Prints how to look around, for `--keep`.
-    void showAround() {
+    /// Prints commands for exploring the cluster, for `--keep`.
+    void printExploreHints() {
         narration.blank();
-        narration.title("It runs on. To look around, as root in another terminal:");
+        narration.title("The cluster is still running. Explore it as root in another terminal:");
         for (DemoNode each : nodes) {
-            narration.line("# %s: its peers, its tunnel, or whatever you like", each.name());
+            narration.line("# %s: its peers and its tunnel", each.name());
             narration.line("nsenter -t %d -m -n -p -- %s peers", each.pid(), options.launcher());
             narration.line("nsenter -t %d -m -n -p -- wg show", each.pid());
         }
-        narration.line("# a container, and the tap on the LAN");
+        narration.line("# ping from a container, and capture the LAN");
         narration.line(
                 "nsenter --net=%s ping %s", containers.getFirst().path(), containerAddress(1));
         narration.line("ip netns exec %slan tcpdump -n -i %s", prefix, Underlay.BRIDGE);

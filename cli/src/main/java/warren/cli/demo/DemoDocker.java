@@ -7,15 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A Docker of one node's own. Its files disappear with the node. Confined to the demo's thread.
+/// One node's Docker daemon. Its files disappear with the node. Confined to the demo's thread.
 final class DemoDocker {
     /// Where dockerd writes regardless of its options, besides `/run`.
     static final Path SETTINGS = Path.of("/etc/docker");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /// In a control group of its own, as systemd gives it: by that the agent knows its questions
-    /// for names.
+    /// In its own cgroup, as under systemd.
     private static final String START =
             """
             all=/sys/fs/cgroup/unified; [ -e $all ] || all=/sys/fs/cgroup
@@ -37,7 +36,7 @@ final class DemoDocker {
             esac
             """;
 
-    /// An image without files: containers get the programs of this machine.
+    /// An empty image: containers mount this machine's programs.
     private static final String RUN =
             """
             docker image inspect empty >/dev/null 2>&1 ||
@@ -57,7 +56,7 @@ final class DemoDocker {
 
     /// Starts the daemon, and does not wait for it.
     ///
-    /// @param groups what the names of the control groups begin with; see [#removeGroups]
+    /// @param groups the prefix of the cgroup names; see [#removeGroups]
     static DemoDocker start(DemoNode node, String groups, Path log) throws IOException {
         Process _ =
                 Tool.builder(node.inside("sh", "-c", RESOLVER + START, groups + node.name()))
@@ -70,7 +69,7 @@ final class DemoDocker {
 
     void await() throws IOException, InterruptedException {
         Await.until(
-                "Docker to answer on " + node.name(),
+                "Docker to respond on " + node.name(),
                 TIMEOUT,
                 () -> output("docker", "version").succeeded());
     }
@@ -85,15 +84,12 @@ final class DemoDocker {
         return new Netns(name, Path.of("/proc/" + node.pid() + "/root" + sandbox));
     }
 
-    /// Asks Docker's own resolver, as programs in the container do.
+    /// Queries Docker's embedded resolver, as programs in the container do.
     ///
     /// @return the IPv4 address
     String lookUp(String from, String name) throws IOException, InterruptedException {
         String[] words = {"docker", "exec", from, "/usr/bin/getent", "ahostsv4", name};
-        Await.until(
-                from + " to find " + name + " by its name",
-                TIMEOUT,
-                () -> output(words).succeeded());
+        Await.until(from + " to resolve " + name, TIMEOUT, () -> output(words).succeeded());
         return output(words).orThrow().split("\\s", 2)[0];
     }
 
@@ -101,8 +97,8 @@ final class DemoDocker {
         return Tool.output(node.inside(words), "", TIMEOUT);
     }
 
-    /// Control groups belong to the host, and can be removed once their processes have ended. A
-    /// busy group stays: it may belong to a demo in another PID namespace.
+    /// Cgroups belong to the host, and can be removed once their processes have exited. A busy one
+    /// stays: it may belong to a demo in another PID namespace.
     static void removeGroups(String prefix) throws IOException, InterruptedException {
         String find =
                 "find /sys/fs/cgroup -ignore_readdir_race -depth -path \"*/$0*\" -type d"

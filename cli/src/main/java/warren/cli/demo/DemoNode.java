@@ -18,9 +18,8 @@ import warren.control.ControlClient;
 /// One node: a network namespace, a mount namespace with the private directories, and the agent in
 /// them. Confined to the demo's thread.
 ///
-/// A shell keeps the namespaces alive. It is the first process of a PID namespace and ends when its
-/// stdin is closed. So everything that a node has started ends with the demo, even if the demo is
-/// killed.
+/// A shell keeps the namespaces alive. It is PID 1 of a PID namespace and exits when its stdin is
+/// closed. So all of a node's processes stop with the demo, even if the demo is killed.
 final class DemoNode {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
@@ -60,14 +59,16 @@ final class DemoNode {
 
     /// Creates the node's namespaces.
     ///
-    /// @param places directories of its own
-    void boot(List<Path> places, Cleanup cleanup) throws IOException, InterruptedException {
+    /// @param directories the node's private directories
+    void boot(List<Path> directories, Cleanup cleanup) throws IOException, InterruptedException {
         StringBuilder script = new StringBuilder("set -e\nmount -t proc proc /proc\n");
-        for (Path place : places) {
-            script.append("mount -t tmpfs -o mode=0700 warren-demo ").append(place).append('\n');
+        for (Path directory : directories) {
+            script.append("mount -t tmpfs -o mode=0700 warren-demo ")
+                    .append(directory)
+                    .append('\n');
         }
-        for (Path place : PrivateDirectories.ALL) {
-            script.append("mkdir -p -m 0700 ").append(place).append('\n');
+        for (Path directory : PrivateDirectories.ALL) {
+            script.append("mkdir -p -m 0700 ").append(directory).append('\n');
         }
         script.append("echo ready\nread -r _ || exit 0\n");
         List<String> unshare =
@@ -83,16 +84,17 @@ final class DemoNode {
                         "-c",
                         script.toString());
         Process started = new ProcessBuilder(unshare).redirectErrorStream(true).start();
-        cleanup.later(() -> end(started));
-        BufferedReader said = started.inputReader(StandardCharsets.UTF_8);
-        String line = said.readLine();
+        cleanup.later(() -> stop(started));
+        BufferedReader output = started.inputReader(StandardCharsets.UTF_8);
+        String line = output.readLine();
         if (!"ready".equals(line)) {
-            throw new DemoException(name + ": cannot make its namespaces: " + line);
+            throw new DemoException(name + ": cannot create its namespaces: " + line);
         }
         holderPid =
                 started.children()
                         .findFirst()
-                        .orElseThrow(() -> new DemoException(name + ": its first process is gone"))
+                        .orElseThrow(
+                                () -> new DemoException(name + ": its first process has exited"))
                         .pid();
     }
 
@@ -110,11 +112,11 @@ final class DemoNode {
     void awaitAgent() throws IOException, InterruptedException {
         Process started = Objects.requireNonNull(agent);
         Await.until(
-                "the agent of " + name + " to answer",
+                "the agent of " + name + " to respond",
                 START_LIMIT,
                 () -> {
                     if (!started.isAlive()) {
-                        throw new DemoException("it ended with code " + started.exitValue());
+                        throw new DemoException("it exited with code " + started.exitValue());
                     }
                     return client().status() != null;
                 });
@@ -153,7 +155,7 @@ final class DemoNode {
         return all;
     }
 
-    /// The last lines of the agent's log, to find out what went wrong.
+    /// The last lines of the agent's log, for troubleshooting.
     List<String> logTail(int lines) {
         try {
             List<String> all = Files.readAllLines(log);
@@ -163,7 +165,7 @@ final class DemoNode {
         }
     }
 
-    private void end(Process started) throws IOException, InterruptedException {
+    private void stop(Process started) throws IOException, InterruptedException {
         Process daemon = agent;
         if (daemon != null) {
             daemon.destroy();

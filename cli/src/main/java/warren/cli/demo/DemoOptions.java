@@ -6,7 +6,7 @@ import java.nio.file.Path;
 /// The options of the command line. Immutable.
 ///
 /// @param nodes how many nodes
-/// @param docker whether each has a Docker of its own, which runs the containers
+/// @param docker whether each node runs its containers with its own Docker daemon
 /// @param keep whether to leave them running until told to stop
 /// @param json whether to print the result as JSON; the narration then goes to stderr
 /// @param launcher the installed `warren`

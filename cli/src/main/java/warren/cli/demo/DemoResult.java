@@ -12,9 +12,9 @@ import warren.control.NodeStatus;
 
 /// The demo's results, collected as it runs and printed by `--json`. Confined to the demo's thread.
 final class DemoResult {
-    private record Found(DemoNode node, NodeStatus status, String container) {}
+    private record NodeInfo(DemoNode node, NodeStatus status, String container) {}
 
-    private final List<Found> nodes = new ArrayList<>();
+    private final List<NodeInfo> nodes = new ArrayList<>();
     private final ObjectNode pings = JsonNodeFactory.instance.objectNode();
     private final List<String> problems = new ArrayList<>();
     private @Nullable ObjectNode before;
@@ -23,7 +23,7 @@ final class DemoResult {
     private long overlayMegabits;
 
     void node(DemoNode node, NodeStatus status, String container) {
-        nodes.add(new Found(node, status, container));
+        nodes.add(new NodeInfo(node, status, container));
     }
 
     void ping(String target, Ping ping) {
@@ -38,13 +38,13 @@ final class DemoResult {
     /// later would prove nothing.
     void before(CaptureSummary summary) {
         before = tree(summary);
-        check(summary.marked() > 0, "the marker was not found where it must be");
+        check(summary.marked() > 0, "the marker is missing from the capture without Warren");
     }
 
     void after(CaptureSummary summary) {
         after = tree(summary);
-        check(summary.wireguardData() > 0, "the capture holds no WireGuard data");
-        check(summary.otherIp() == 0, summary.otherIp() + " IP packets are not WireGuard's");
+        check(summary.wireguardData() > 0, "the capture contains no WireGuard data");
+        check(summary.otherIp() == 0, summary.otherIp() + " IP packets are not WireGuard");
         check(summary.otherFrames() == 0, summary.otherFrames() + " frames are neither IP nor ARP");
         check(summary.marked() == 0, "the marker is readable on the LAN");
     }
@@ -54,7 +54,7 @@ final class DemoResult {
         overlayMegabits = overlay;
     }
 
-    /// What contradicts the demo's claims; empty if all of them held.
+    /// The failed checks; empty if all passed.
     List<String> problems() {
         return List.copyOf(problems);
     }
@@ -65,15 +65,15 @@ final class DemoResult {
         ArrayNode reasons = tree.putArray("problems");
         problems.forEach(reasons::add);
         ArrayNode all = tree.putArray("nodes");
-        for (Found found : nodes) {
+        for (NodeInfo info : nodes) {
             all.addObject()
-                    .put("name", found.status().name())
-                    .put("id", found.status().id())
-                    .put("address", found.status().address())
-                    .put("publicKey", found.status().publicKey())
-                    .put("tunnel", found.status().tunnel())
-                    .put("underlay", found.node().underlayAddress())
-                    .put("container", found.container());
+                    .put("name", info.status().name())
+                    .put("id", info.status().id())
+                    .put("address", info.status().address())
+                    .put("publicKey", info.status().publicKey())
+                    .put("tunnel", info.status().tunnel())
+                    .put("underlay", info.node().underlayAddress())
+                    .put("container", info.container());
         }
         tree.set("pings", pings);
         tree.set("captureWithoutWarren", before == null ? tree.nullNode() : before);

@@ -41,17 +41,17 @@ public final class DemoRun {
     }
 
     /// How a demo ended. By then everything is cleaned up.
-    public enum Ending {
-        /// All claims of the demo held.
-        HELD,
-        /// The demo finished, but a claim did not hold.
+    public enum Outcome {
+        /// All checks passed.
+        PASSED,
+        /// The demo finished, but a check failed.
         CHECKS_FAILED,
         /// Ctrl-C or SIGTERM.
         INTERRUPTED
     }
 
     /// @throws IOException if the demo failed; by then everything is cleaned up
-    public Ending run() throws IOException {
+    public Outcome run() throws IOException {
         List<String> missing = new ArrayList<>(Tool.missing(PROGRAMS));
         if (options.docker()) {
             missing.addAll(Tool.missing(List.of("docker", "dockerd", "tar")));
@@ -77,7 +77,7 @@ public final class DemoRun {
         }
     }
 
-    private Ending runAndCleanUp() throws IOException {
+    private Outcome runAndCleanUp() throws IOException {
         Narration narration = new Narration(options.json() ? err : out, !options.json());
         Cleanup cleanup = new Cleanup();
         Demo demo = new Demo(options, narration, cleanup);
@@ -86,19 +86,19 @@ public final class DemoRun {
             if (options.json()) {
                 out.println(result.json());
             }
-            Ending ending = verdict(result, narration);
+            Outcome outcome = verdict(result, narration);
             if (options.keep()) {
-                demo.showAround();
+                demo.printExploreHints();
                 narration.blank();
-                narration.title("Enter or Ctrl-C ends it and removes everything.");
+                narration.title("Press Enter or Ctrl-C to stop the demo and clean up.");
                 awaitEnter();
             }
-            return ending;
+            return outcome;
         } catch (InterruptedException _) {
-            return Ending.INTERRUPTED;
+            return Outcome.INTERRUPTED;
         } catch (IOException e) {
             if (stopping.get()) {
-                return Ending.INTERRUPTED; // Ctrl-C ended the demo's programs first
+                return Outcome.INTERRUPTED; // Ctrl-C killed the demo's programs first
             }
             demo.logTail().forEach(err::println);
             if (options.json()) {
@@ -110,14 +110,14 @@ public final class DemoRun {
         }
     }
 
-    private static Ending verdict(DemoResult result, Narration narration) {
+    private static Outcome verdict(DemoResult result, Narration narration) {
         List<String> problems = result.problems();
         narration.blank();
         if (problems.isEmpty()) {
-            narration.title("All of it held.");
+            narration.title("All checks passed.");
         }
-        problems.forEach(problem -> narration.title("NOT AS CLAIMED: " + problem));
-        return problems.isEmpty() ? Ending.HELD : Ending.CHECKS_FAILED;
+        problems.forEach(problem -> narration.title("CHECK FAILED: " + problem));
+        return problems.isEmpty() ? Outcome.PASSED : Outcome.CHECKS_FAILED;
     }
 
     private void cleanUp(Cleanup cleanup) {
@@ -127,14 +127,14 @@ public final class DemoRun {
             err.println("could not clean up: " + problem);
         }
         if (stopping.get()) {
-            err.println("Interrupted. Everything the demo made is removed.");
+            err.println("Interrupted. The demo has cleaned up.");
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// Waits for Enter. Without a terminal, waits until a signal ends the process.
+    /// Waits for Enter. Without a terminal, waits until a signal stops the process.
     private void awaitEnter() throws IOException, InterruptedException {
         while (true) {
             if (in.available() > 0) {

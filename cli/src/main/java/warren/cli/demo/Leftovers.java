@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Removes what a killed demo left behind: the names of its namespaces, its directory and its mount
-/// points. Its processes ended with it. The next demo runs this; the names contain the process id
-/// of the demo that made them.
+/// points. Its processes died with it. The next demo runs this; the names contain the PID of the
+/// demo that created them.
 final class Leftovers {
     private static final Pattern NAME = Pattern.compile("warren-demo-([0-9]{1,9})-.*");
     private static final Path NAMESPACES = Path.of("/run/netns");

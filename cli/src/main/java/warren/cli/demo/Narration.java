@@ -13,7 +13,7 @@ final class Narration {
     private final boolean needsReader;
     private int step;
 
-    /// @param needsReader whether to stop the demo once nobody reads its output, as after `| head`
+    /// @param needsReader whether to stop the demo once its output is closed, as by `| head`
     Narration(PrintStream out, boolean needsReader) {
         this.out = out;
         this.needsReader = needsReader;
@@ -25,7 +25,7 @@ final class Narration {
 
     void step(String heading) throws DemoException {
         if (needsReader && out.checkError()) {
-            throw new DemoException("the output was closed; everything the demo made is removed");
+            throw new DemoException("the output was closed; the demo has cleaned up");
         }
         step++;
         out.println();

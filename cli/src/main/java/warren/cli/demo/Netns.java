@@ -9,7 +9,7 @@ import java.util.List;
 
 /// A network namespace. Immutable.
 ///
-/// @param name what it is called in messages and, where the demo created it, by `ip netns`
+/// @param name its name in messages and, if the demo created it, in `ip netns`
 record Netns(String name, Path path) {
     /// Creates the namespace. The cleanup removes it.
     static Netns create(String name, Cleanup cleanup) throws IOException, InterruptedException {
@@ -30,7 +30,7 @@ record Netns(String name, Path path) {
     }
 
     /// The command line that runs a program in this network namespace. The kernel kills the program
-    /// when the thread that started it ends, so a killed demo leaves no process behind.
+    /// when the thread that started it exits, so a killed demo leaves no process behind.
     List<String> inside(String... words) {
         List<String> all =
                 new ArrayList<>(

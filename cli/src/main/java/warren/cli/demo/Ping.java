@@ -18,7 +18,7 @@ record Ping(int sent, int received, double averageMillis) {
     /// Sixteen bytes: the longest pattern that `ping -p` accepts.
     static final String MARKER = "warren-plaintext";
 
-    /// The command with which a person can repeat such a ping.
+    /// The command with which the user can repeat such a ping.
     static final String COMMAND = "ping -s 32 -p " + HexFormat.of().formatHex(marker());
 
     private static final int COUNT = 5;
@@ -30,13 +30,13 @@ record Ping(int sent, int received, double averageMillis) {
         return MARKER.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// Pings until the first answer.
+    /// Pings until the first reply.
     ///
     /// @return the seconds it took
     static double awaitAnswer(Netns from, String address, Duration limit)
             throws IOException, InterruptedException {
         return Await.until(
-                "an answer from " + address,
+                "a reply from " + address,
                 limit,
                 () ->
                         Tool.output(
@@ -70,7 +70,7 @@ record Ping(int sent, int received, double averageMillis) {
     static Ping parse(String output) throws DemoException {
         Matcher counts = COUNTS.matcher(output);
         if (!counts.find()) {
-            throw new DemoException("ping said nothing: " + output.strip());
+            throw new DemoException("ping printed no summary: " + output.strip());
         }
         Matcher average = AVERAGE.matcher(output);
         return new Ping(

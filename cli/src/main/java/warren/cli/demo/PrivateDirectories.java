@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The directories that make a node. Each node mounts its own file system over them in its
-/// mount namespace.
+/// The per-node directories. Each node mounts its own file system over them in its mount namespace.
 ///
 /// Mount points must exist, so missing ones are created. Each demo that uses such a directory keeps
 /// an empty marker file in it, named after its process. The last demo removes the directory, even
@@ -23,7 +22,7 @@ final class PrivateDirectories {
                     Path.of("/run/wireguard"),
                     Path.of("/etc/warren"));
 
-    /// With a Docker on the node, which also writes in `/run` itself.
+    /// For a node with Docker, which also writes directly in `/run`.
     static final List<Path> WITH_DOCKER =
             List.of(
                     Path.of("/run"),
@@ -35,36 +34,37 @@ final class PrivateDirectories {
 
     private PrivateDirectories() {}
 
-    static void prepare(List<Path> places, Cleanup cleanup) throws IOException {
-        for (Path place : places) {
-            cleanup.later(() -> release(place));
-            if (!Files.exists(place)
-                    || entries(place).stream().anyMatch(PrivateDirectories::isMarker)) {
-                Files.write(Files.createDirectories(place).resolve(MARKER), new byte[0]);
+    static void prepare(List<Path> directories, Cleanup cleanup) throws IOException {
+        for (Path directory : directories) {
+            cleanup.later(() -> release(directory));
+            if (!Files.exists(directory)
+                    || entries(directory).stream().anyMatch(PrivateDirectories::isMarker)) {
+                Files.write(Files.createDirectories(directory).resolve(MARKER), new byte[0]);
             }
         }
     }
 
     /// Removes the mount points of killed demos.
     static void removeAbandoned() throws IOException {
-        for (Path place : Stream.concat(ALL.stream(), WITH_DOCKER.stream()).distinct().toList()) {
-            release(place);
+        for (Path directory :
+                Stream.concat(ALL.stream(), WITH_DOCKER.stream()).distinct().toList()) {
+            release(directory);
         }
     }
 
     /// Deletes the markers of this demo and of dead ones, and the directory if it held only those.
-    private static void release(Path place) throws IOException {
-        List<Path> entries = entries(place);
+    private static void release(Path directory) throws IOException {
+        List<Path> entries = entries(directory);
         List<Path> released = entries.stream().filter(PrivateDirectories::isReleased).toList();
         boolean unused = !released.isEmpty() && released.equals(entries);
-        if (unused && isMountedAnywhere(place)) {
+        if (unused && isMountedAnywhere(directory)) {
             return; // removing it would unmount it there; a later demo finds the markers
         }
         for (Path marker : released) {
             Files.deleteIfExists(marker);
         }
         if (unused) {
-            Files.deleteIfExists(place);
+            Files.deleteIfExists(directory);
         }
     }
 
@@ -86,11 +86,12 @@ final class PrivateDirectories {
         }
     }
 
-    private static boolean isMountedAnywhere(Path place) throws IOException {
+    private static boolean isMountedAnywhere(Path directory) throws IOException {
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
-                if (mounts(process).contains(" " + place + " ") && hasOurParent(process, place)) {
+                if (mounts(process).contains(" " + directory + " ")
+                        && hasOurParent(process, directory)) {
                     return true;
                 }
             }
@@ -98,13 +99,13 @@ final class PrivateDirectories {
         return false;
     }
 
-    /// A container has the same paths, in directories of its own.
-    private static boolean hasOurParent(Path process, Path place) {
-        Path parent = Objects.requireNonNull(place.getParent());
+    /// In a container, the same path refers to a different directory.
+    private static boolean hasOurParent(Path process, Path directory) {
+        Path parent = Objects.requireNonNull(directory.getParent());
         try {
             return Files.isSameFile(process.resolve("root" + parent), parent);
         } catch (IOException _) {
-            return false; // the process has ended
+            return false; // the process has exited
         }
     }
 
@@ -112,7 +113,7 @@ final class PrivateDirectories {
         try {
             return Files.readString(process.resolve("mountinfo"));
         } catch (IOException _) {
-            return ""; // the process has ended
+            return ""; // the process has exited
         }
     }
 }

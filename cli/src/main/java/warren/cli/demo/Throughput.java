@@ -51,7 +51,7 @@ record Throughput(double bitsPerSecond) {
                 return;
             }
         }
-        throw new DemoException("iperf3 -s ended before it listened");
+        throw new DemoException("iperf3 -s exited before listening");
     }
 
     static Throughput parse(String json) throws DemoException {
@@ -63,11 +63,11 @@ record Throughput(double bitsPerSecond) {
             }
             JsonNode bits = tree.path("end").path("sum_received").path("bits_per_second");
             if (!bits.isNumber()) {
-                throw new DemoException("iperf3 reported no figure");
+                throw new DemoException("iperf3 reported no throughput");
             }
             return new Throughput(bits.doubleValue());
         } catch (JacksonException _) {
-            throw new DemoException("iperf3 did not report in JSON");
+            throw new DemoException("iperf3 did not print JSON");
         }
     }
 

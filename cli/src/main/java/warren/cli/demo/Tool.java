@@ -56,7 +56,7 @@ final class Tool {
             }
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new DemoException(
-                        name(words) + " did not end in " + limit.toSeconds() + " s");
+                        name(words) + " did not finish in " + limit.toSeconds() + " s");
             }
             return new Output(name(words), process.exitValue(), out.join(), err.join());
         } finally {
@@ -75,7 +75,7 @@ final class Tool {
         return builder;
     }
 
-    /// Those of the programs that are missing from `PATH`.
+    /// The programs that are missing from `PATH`.
     static List<String> missing(List<String> programs) {
         List<String> directories = List.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
         return programs.stream()
