@@ -8,7 +8,7 @@ import warren.control.AddressOwner;
 import warren.control.AddressPrefix;
 import warren.control.AddressReport;
 
-/// Prints `warren addresses` for people: one row for each block or single address.
+/// Formats `warren addresses` as text: one row for each block or single address.
 final class AddressesText {
     private static final int SHORT_ID = 8;
 

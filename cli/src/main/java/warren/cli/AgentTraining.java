@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import warren.agent.Agent;
 import warren.agent.config.AgentConfig;
 
-/// Run by `packaging/train` to fill the agent's AOT cache: an agent answers some commands. It is no
-/// node, because that would change this machine's network. So the classes that a node needs besides
-/// are loaded by name.
+/// Run by `packaging/train` to fill the agent's AOT cache: an agent serves some commands. It joins
+/// no cluster, because that would change this machine's network, so the remaining classes that a
+/// node needs are loaded by name.
 final class AgentTraining {
     private AgentTraining() {}
 
@@ -35,7 +35,7 @@ final class AgentTraining {
                         Training.run(config.socket(), "token");
                         scrape(config.socket());
                     });
-            loadOurs();
+            loadWarrenClasses();
         } finally {
             delete(directory);
         }
@@ -52,7 +52,7 @@ final class AgentTraining {
         }
     }
 
-    private static void loadOurs() throws IOException {
+    private static void loadWarrenClasses() throws IOException {
         ModuleLayer layer = ModuleLayer.boot();
         for (ResolvedModule resolved : layer.configuration().modules()) {
             if (resolved.name().startsWith("warren.") && !resolved.name().equals("warren.cli")) {

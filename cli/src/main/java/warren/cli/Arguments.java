@@ -11,8 +11,8 @@ import warren.control.Durations;
 
 /// The parsed arguments of a command. Immutable after parsing.
 ///
-/// Options may stand anywhere, as `--name VALUE` or `--name=VALUE`. After `--` every word is an
-/// operand. A single `-` is always an operand.
+/// Options may appear anywhere, as `--name VALUE` or `--name=VALUE`. After `--` every argument is
+/// an operand. A single `-` is always an operand.
 final class Arguments {
     private final Subcommand subcommand;
     private final Map<String, List<String>> options = new HashMap<>();
@@ -101,7 +101,7 @@ final class Arguments {
 
     /// Parses one option.
     ///
-    /// @return how many of the following words belong to it
+    /// @return how many of the following arguments it consumed
     private int addOption(String word, List<String> following) throws UsageException {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word : word.substring(0, equals);

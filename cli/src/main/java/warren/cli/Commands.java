@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.RefusedException;
 
-/// All commands, and what they share: how they are found, how they fail, and their exit codes.
+/// The command table, with the shared lookup, error handling and exit codes.
 ///
 /// The command line is parsed by hand: a library took three times as long as everything else that
 /// `warren status` does.
@@ -51,8 +51,7 @@ final class Commands {
 
     private Commands() {}
 
-    /// Parses and runs one command line. Mistakes of the user and failures of the agent do not
-    /// throw.
+    /// Parses and runs one command line. Usage errors and agent failures do not throw.
     static int run(Console console, String... arguments) {
         String first = arguments.length == 0 ? "help" : arguments[0];
         List<String> rest =

@@ -34,7 +34,7 @@ record Console(
                 System.in, System.out, System.err, ControlClient::local, AgentConfig.FILE);
     }
 
-    /// Whether a person can answer questions. Since JDK 25 `System.console()` is null without a
+    /// Whether the session is interactive. Since JDK 25 `System.console()` is null without a
     /// terminal.
     @SuppressWarnings("SystemConsoleNull")
     boolean isTerminal() {
@@ -46,12 +46,12 @@ record Console(
         return agent.get();
     }
 
-    /// Returns the exit code once the output is flushed. A command whose output was lost has
-    /// failed: a token written to a full disk is no success.
+    /// Flushes the output and returns the exit code. Lost output, such as a token written to a full
+    /// disk, fails the command.
     int finish(int code) {
         if (code == Exit.DONE && out.checkError()) {
             if (out == System.out && isPiped()) {
-                return Exit.UNREAD; // the reader has enough, as with `| head`
+                return Exit.UNREAD; // the reader closed the pipe, as with `| head`
             }
             printError("the output could not be written");
             return Exit.FAILED;

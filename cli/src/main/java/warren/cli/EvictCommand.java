@@ -10,7 +10,7 @@ import warren.control.NodeRequest;
 import warren.control.SecretStatus;
 import warren.control.text.UserText;
 
-/// `warren evict`: removes a node from the cluster for ever, and gives the others a new secret.
+/// `warren evict`: permanently removes a node from the cluster, and rotates the secret.
 final class EvictCommand {
     private static final int MAX_ANSWER = 4096;
     private static final Option YES = Option.flag("--yes", "skip the confirmation prompt");

@@ -8,7 +8,7 @@ import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.Step;
 
-/// Prints what was found: first the verdict, then a line for each thing that was looked at.
+/// Prints a diagnosis: first the verdict, then one line per check.
 final class ExplanationText {
     private ExplanationText() {}
 

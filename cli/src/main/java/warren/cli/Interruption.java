@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-/// Prints a message if Ctrl-C ends the process while this is open.
+/// Prints a message if Ctrl-C stops the process while this is open.
 final class Interruption implements AutoCloseable {
     private final Thread hook;
 
-    /// @param say called on its own thread while the process ends
-    Interruption(Runnable say) {
-        hook = new Thread(say, "interrupted");
+    /// @param report called on its own thread during shutdown
+    Interruption(Runnable report) {
+        hook = new Thread(report, "interrupted");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
@@ -16,7 +16,7 @@ final class Interruption implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException _) {
-            // The process is already ending, and the hook runs.
+            // Shutdown has begun, and the hook is running.
         }
     }
 }

@@ -5,7 +5,7 @@ package warren.cli;
 public final class Main {
     private Main() {}
 
-    /// Runs one command and ends the process with its exit code.
+    /// Runs one command and exits with its exit code.
     public static void main(String[] arguments) {
         int code = run(arguments);
         // Nothing is left to clean up when a command returns. System.exit would first look for a

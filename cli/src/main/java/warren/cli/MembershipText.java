@@ -4,7 +4,7 @@ package warren.cli;
 import java.io.PrintStream;
 import warren.control.Membership;
 
-/// The text that `init` and `join` print for people.
+/// The text output of `init` and `join`.
 final class MembershipText {
     private MembershipText() {}
 

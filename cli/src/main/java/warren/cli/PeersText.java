@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.PeerStatus;
 
-/// Prints `warren peers` for people.
+/// Formats `warren peers` as text.
 final class PeersText {
     /// Enough digits to distinguish the nodes of a cluster; `--json` prints the whole id.
     private static final int SHORT_ID = 8;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
 
-/// `warren ping`: the path to a node, its delay and its MTU.
+/// `warren ping`: the path to a node, its latency and its MTU.
 final class PingCommand {
     static final Subcommand COMMAND =
             new Subcommand(

@@ -4,7 +4,7 @@ package warren.cli;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Formats numbers for people.
+/// Formats human-readable numbers.
 final class Quantity {
     private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 

@@ -6,8 +6,8 @@ import java.util.List;
 import warren.tunnel.RelayProcess;
 import warren.tunnel.relay.RelayOptions;
 
-/// `warren relay`: forwards encrypted packets between members that cannot reach each other. Only
-/// here are its classes loaded.
+/// `warren relay`: forwards encrypted packets between members that cannot reach each other. No
+/// other command loads its classes.
 final class RelayCommand {
     private static final int MAX_PORT = 65_535;
 

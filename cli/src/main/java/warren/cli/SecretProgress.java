@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.SecretStatus;
 
-/// Shows how a new secret spreads to the nodes. It spreads even if nobody watches.
+/// Shows how a new secret spreads to the nodes. The rotation does not depend on this.
 final class SecretProgress {
     static final Option TIMEOUT =
             Option.valued(

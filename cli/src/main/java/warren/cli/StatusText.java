@@ -9,7 +9,7 @@ import warren.control.PeerCount;
 import warren.control.SecretStatus;
 import warren.control.Status;
 
-/// Prints `warren status` for people.
+/// Formats `warren status` as text.
 final class StatusText {
     private StatusText() {}
 

@@ -24,9 +24,9 @@ import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
 
-/// The build runs this once to fill the AOT cache of the commands. It runs the reading commands
-/// without an agent
-/// and with typical answers, so that the cache contains every class that they use.
+/// The build runs this once to fill the AOT cache of the commands. It runs the read-only commands
+/// without an agent and with typical responses, so that the cache contains every class that they
+/// use.
 final class Training {
     private static final String KEY = "YWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWE=";
 
@@ -74,7 +74,7 @@ final class Training {
                 }
             }
         } catch (IOException _) {
-            // The socket was closed: the training has ended.
+            // The socket was closed: training is over.
         }
     }
 

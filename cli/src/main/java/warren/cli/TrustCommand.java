@@ -6,7 +6,7 @@ import java.util.List;
 import warren.control.Trust;
 import warren.control.TrustRequest;
 
-/// `warren trust`: on which subnets of the underlay this node does without encryption.
+/// `warren trust`: the underlay subnets on which this node skips encryption.
 final class TrustCommand {
     private static final Option REMOVE = Option.flag("--remove", "stop trusting the subnet");
 

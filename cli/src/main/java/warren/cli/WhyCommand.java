@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import warren.control.Explanation;
 import warren.control.WhyRequest;
 
-/// `warren why`: why one place reaches another, or does not.
+/// `warren why`: explains why a source does or does not reach a target.
 final class WhyCommand {
     static final Subcommand COMMAND =
             new Subcommand(

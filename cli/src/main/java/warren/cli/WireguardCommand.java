@@ -4,7 +4,7 @@ package warren.cli;
 import java.util.List;
 import warren.tunnel.WireguardProcess;
 
-/// `warren wireguard IFACE`: only the userspace tunnel. It must answer exactly as `wireguard-go`
+/// `warren wireguard IFACE`: only the userspace tunnel. It must behave exactly as `wireguard-go`
 /// does, so the tunnel parses its own arguments. No other command loads its classes.
 final class WireguardCommand {
     private static final Option FOREGROUND =

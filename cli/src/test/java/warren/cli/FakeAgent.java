@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Listens on an agent's socket, gives the answers that a test sets, and records the requests.
+/// Listens on an agent's socket, sends the responses that a test sets, and records the requests.
 final class FakeAgent implements AutoCloseable {
     private final ServerSocketChannel server;
     private final Thread serving;

@@ -187,7 +187,7 @@ final class LauncherTest {
     }
 
     @Test
-    void theTunnelGetsItsFlagsAndTheSecondCompiler() throws Exception {
+    void tunnelGetsItsFlagsAndC2() throws Exception {
         Map<String, String> environment = Map.of("WARREN_JAVA_HOME", jdk("j", "25.0.1").toString());
         List<String> flags = run(launcher, environment, "wireguard", "wg0").out();
         assertTrue(flags.containsAll(TunnelJvm.FLAGS), flags.toString());
@@ -210,7 +210,7 @@ final class LauncherTest {
     }
 
     @Test
-    void theRelayGetsTheTunnelsFlagsAndItsWordsFromTheCommandLine() throws Exception {
+    void relayGetsTunnelFlagsAndItsArguments() throws Exception {
         Map<String, String> environment = Map.of("WARREN_JAVA_HOME", jdk("j", "25.0.1").toString());
         List<String> arguments = run(launcher, environment, "relay", "--port", "1").out();
         assertTrue(arguments.containsAll(TunnelJvm.FLAGS), arguments.toString());

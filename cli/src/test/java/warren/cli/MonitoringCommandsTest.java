@@ -65,7 +65,7 @@ final class MonitoringCommandsTest {
     }
 
     @Test
-    void watchOutlastsAnErrorAndStopsWhenItsOutputCloses() {
+    void watchSurvivesErrorsAndStopsOnClosedOutput() {
         Console console =
                 new Console(
                         InputStream.nullInputStream(),

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads the generated completions and man page into the real programs.
 final class PackageFilesTest {
-    /// Types each argument, Tab and Enter into an interactive shell, whose `warren` logs its words.
+    /// Types each argument, Tab and Enter into an interactive shell, whose `warren` logs argv.
     private static final String TYPIST =
             """
             zmodload zsh/zpty

@@ -26,7 +26,7 @@ final class SecretCommandsTest {
     private static final String DONE =
             """
             {"epoch":2,"alive":3,"ready":3,"waiting":[{"name":"far","id":"ff","alive":false}],"evicted":[]}""";
-    private static final String UNDER_WAY =
+    private static final String IN_PROGRESS =
             """
             {"epoch":2,"alive":3,"ready":2,"waiting":[{"name":"slow","id":"5","alive":true}],"evicted":[{"name":"bad","id":"bb"}]}""";
 
@@ -47,7 +47,7 @@ final class SecretCommandsTest {
 
     @Test
     void aRotationShowsProgressUntilAllNodesHaveTheSecret() {
-        agent.answer("/v1/secret/rotate", 200, UNDER_WAY);
+        agent.answer("/v1/secret/rotate", 200, IN_PROGRESS);
         agent.answer("/v1/secret", 200, DONE);
         assertEquals(0, warren("secret", "rotate"));
         assertEquals("epoch 2: 3 of 3 nodes have it\n", text(err));
@@ -55,9 +55,9 @@ final class SecretCommandsTest {
     }
 
     @Test
-    void aRotationGoesOnAfterTheTimeout() {
-        agent.answer("/v1/secret/rotate", 200, UNDER_WAY);
-        agent.answer("/v1/secret", 200, UNDER_WAY);
+    void rotationContinuesAfterTimeout() {
+        agent.answer("/v1/secret/rotate", 200, IN_PROGRESS);
+        agent.answer("/v1/secret", 200, IN_PROGRESS);
         assertEquals(1, warren("secret", "rotate", "--timeout", "1", "--json"));
         assertEquals(1, text(err).lines().count(), text(err));
         assertTrue(text(err).contains("the rotation continues"), text(err));
@@ -91,7 +91,7 @@ final class SecretCommandsTest {
 
     @Test
     void theStatusNamesWaitingAndEvictedNodes() {
-        agent.answer("/v1/secret", 200, UNDER_WAY);
+        agent.answer("/v1/secret", 200, IN_PROGRESS);
         assertEquals(0, warren("secret", "status"));
         assertTrue(text(out).contains("2 of 3 nodes alive"), text(out));
         assertTrue(text(out).contains("slow"), text(out));

@@ -16,7 +16,7 @@ import warren.control.PeerStatus;
 import warren.control.Status;
 import warren.control.VersionCount;
 
-/// Compares the texts for people character by character.
+/// Compares the text output character by character.
 final class StatusTextTest {
     private static String printed(Consumer<PrintStream> print) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

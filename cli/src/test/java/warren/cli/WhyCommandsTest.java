@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.control.ControlClient;
 
-/// What `why`, `ping` and `doctor` ask and print.
+/// The requests and output of `why`, `ping` and `doctor`.
 class WhyCommandsTest {
     @TempDir Path directory;
 
@@ -46,7 +46,7 @@ class WhyCommandsTest {
     }
 
     @Test
-    void whyPrintsTheVerdictAndThenWhatWasLookedAt() {
+    void whyPrintsVerdictThenChecks() {
         agent.answer(
                 "/v1/why",
                 200,
@@ -74,7 +74,7 @@ class WhyCommandsTest {
     }
 
     @Test
-    void pingFailsWithoutAnAnswer() {
+    void pingFailsWithoutAReply() {
         agent.answer(
                 "/v1/ping",
                 200,
@@ -95,7 +95,7 @@ class WhyCommandsTest {
     }
 
     @Test
-    void doctorFailsWhereSomethingIsMissing() {
+    void doctorFailsOnMissingRequirement() {
         agent.answer("/v1/doctor", 200, "{\"good\":true,\"verdict\":\"fit\",\"steps\":[]}");
         assertEquals(Exit.DONE, run("doctor"));
         agent.answer("/v1/doctor", 200, "{\"good\":false,\"verdict\":\"shut\",\"steps\":[]}");

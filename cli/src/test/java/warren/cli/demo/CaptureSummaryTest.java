@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Without root nobody has installed tcpdump.
+/// Tagged `root` because only root runs install tcpdump.
 @Tag("root")
 final class CaptureSummaryTest {
     @TempDir private Path directory;
@@ -44,7 +44,7 @@ final class CaptureSummaryTest {
     }
 
     @Test
-    void pathProbesAreCountedApart() throws Exception {
+    void countsPathProbesSeparately() throws Exception {
         byte[] probe = {0x5a, 0x57, 0x72, 0x70, 1};
         CaptureSummary summary = in(Frames.udp(51820, 51820, probe), Frames.udp(53, 51820, probe));
         assertEquals(1, summary.probes());
@@ -62,7 +62,7 @@ final class CaptureSummaryTest {
     }
 
     @Test
-    void aPacketIsWireguardOnlyWithBothPortsAndTheRightForm() throws Exception {
+    void wireguardNeedsBothPortsAndValidHeader() throws Exception {
         byte[] fragment = Frames.udp(51820, 51820, Frames.wireguard(4));
         fragment[14 + 7] = 1;
         byte[] tcp = Frames.udp(51820, 51820, Frames.wireguard(4));
@@ -88,7 +88,7 @@ final class CaptureSummaryTest {
     }
 
     @Test
-    void findsTheMarkerAtTheStartTheEndAndNowhere() throws Exception {
+    void findsMarkerOnlyWherePresent() throws Exception {
         assertEquals(
                 2,
                 in(

@@ -19,24 +19,24 @@ final class PrivateDirectoriesTest {
 
     private static final String RUNNING = "warren-demo-1-mount-point";
 
-    private Path place;
+    private Path directory;
 
     @BeforeEach
-    void choosePlace(@TempDir Path directory) {
-        place = directory.resolve("warren");
+    void chooseDirectory(@TempDir Path parent) {
+        directory = parent.resolve("warren");
     }
 
     @Test
     void removesWhatItCreated() throws IOException {
         runDemo();
-        assertFalse(Files.exists(place));
+        assertFalse(Files.exists(directory));
     }
 
     @Test
     void removesWhatAKilledDemoCreated() throws IOException {
         create(KILLED);
         runDemo();
-        assertFalse(Files.exists(place));
+        assertFalse(Files.exists(directory));
     }
 
     @Test
@@ -62,19 +62,19 @@ final class PrivateDirectoriesTest {
 
     private void runDemo() throws IOException {
         Cleanup cleanup = new Cleanup();
-        PrivateDirectories.prepare(List.of(place), cleanup);
+        PrivateDirectories.prepare(List.of(directory), cleanup);
         assertEquals(List.of(), cleanup.run());
     }
 
     private void create(String... files) throws IOException {
-        Files.createDirectory(place);
+        Files.createDirectory(directory);
         for (String file : files) {
-            Files.createFile(place.resolve(file));
+            Files.createFile(directory.resolve(file));
         }
     }
 
     private List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(place)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
         }
     }
