@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Waits for a condition that other processes bring about.
+/// Waits for a condition that depends on other processes.
 public final class Await {
     /// Long, because several tests share a machine with few cores.
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -28,8 +28,8 @@ public final class Await {
         until(what, limit, POLL, condition, evidence);
     }
 
-    /// @param pause the first one. Those that follow grow to a tenth of the time waited, at most to
-    ///     ten times this: each question takes processor time from the event that is awaited.
+    /// @param pause the initial poll interval. It grows to a tenth of the time waited, up to ten
+    ///     times this, because each poll takes CPU time from the awaited event.
     static void until(
             String what,
             Duration limit,

@@ -25,7 +25,7 @@ public final class Capture {
         tcpdump.await("it listens", Await.TIMEOUT, () -> tcpdump.output().contains("listening on"));
     }
 
-    /// The capture until now. Its last record may be incomplete.
+    /// The capture so far. Its last record may be incomplete.
     public byte[] soFar() {
         try {
             return Files.readAllBytes(pcap);
@@ -34,7 +34,7 @@ public final class Capture {
         }
     }
 
-    /// Ends the capture as soon as `complete` accepts it, or after [#TIMEOUT] in any case.
+    /// Stops the capture as soon as `complete` accepts it, or after [#TIMEOUT] in any case.
     ///
     /// @return the pcap file
     public byte[] stop(Predicate<byte[]> complete) {

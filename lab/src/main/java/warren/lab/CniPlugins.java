@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.lab;
 
-/// The directories where container engines look for plugins for networks.
+/// The directories where container engines look for CNI plugins.
 public final class CniPlugins {
     private static final String OWN =
             """
@@ -17,7 +17,7 @@ public final class CniPlugins {
 
     private CniPlugins() {}
 
-    /// Gives a machine its own, with the host's plugins in them. It may add others. Idempotent.
+    /// Gives a machine private, writable directories that contain the host's plugins. Idempotent.
     public static void own(Machine machine) {
         machine.sh(OWN);
     }

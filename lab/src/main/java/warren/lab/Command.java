@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/// Runs a program, waits for its end and returns its output.
+/// Runs a program, waits for it to exit and returns its output.
 public final class Command {
     private Command() {}
 
@@ -55,7 +55,7 @@ public final class Command {
             try (var stdin = process.getOutputStream()) {
                 stdin.write(input.getBytes(StandardCharsets.UTF_8));
             } catch (IOException _) {
-                // The program ended without reading its input. Its exit status says more.
+                // The program exited without reading its input. Its exit status says more.
             }
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -68,8 +68,8 @@ public final class Command {
         }
     }
 
-    /// Whether a program of this name is in `PATH` or the sbin directories, which the `PATH` of
-    /// other users than root lacks.
+    /// Whether a program of this name is in `PATH` or the sbin directories, which a non-root `PATH`
+    /// lacks.
     public static boolean isThere(String name) {
         String path = System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/sbin";
         return Arrays.stream(path.split(":", -1))

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A machine's own containerd, used by `ctr`. It ends with the machine, and so do its files.
+/// A machine's own containerd, used by `ctr`. It and its files disappear with the machine.
 public final class Containerd {
     private static final String CONFIGURATION =
             """
@@ -19,7 +19,7 @@ public final class Containerd {
     private final Machine machine;
     private final Running daemon;
 
-    /// Starts it and awaits its answer.
+    /// Starts the daemon and waits until it responds.
     public Containerd(Machine machine) {
         this.machine = machine;
         CniPlugins.own(machine);
@@ -40,7 +40,7 @@ public final class Containerd {
                                 && ctr("version").exit() == 0);
     }
 
-    /// Ends it as a crash does; its containers go on.
+    /// Simulates a crash; the containers keep running.
     public void kill() {
         daemon.signal("KILL");
     }
@@ -51,12 +51,12 @@ public final class Containerd {
         return machine.run(line.toArray(String[]::new));
     }
 
-    /// Starts a program of this machine in a container with a network by CNI, and waits until it
-    /// runs. `ctr` takes the network back when the program ends.
+    /// Starts a program of this machine in a container with a CNI network, and waits until it runs.
+    /// `ctr` detaches the network when the program exits.
     public Running run(String name, String... command) {
         List<String> line =
                 new ArrayList<>(List.of("ctr", ADDRESS, "run", "--cni", "--rm", "--null-io"));
-        line.addAll(List.of("--cgroup", "")); // the host's, in which something would be left
+        line.addAll(List.of("--cgroup", "")); // a cgroup would be left behind on the host
         for (String folder : List.of("/bin", "/lib", "/lib64", "/usr")) {
             line.addAll(
                     List.of(

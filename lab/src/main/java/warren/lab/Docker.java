@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A machine's own Docker daemon. Its files disappear with the machine. Its control groups belong
-/// to the host, and [#close] removes them.
+/// A machine's own Docker daemon. Its files disappear with the machine. Its cgroups belong to the
+/// host, and [#close] removes them.
 ///
 /// It is the newest Docker that Debian has, or 20.10 with `-Dwarren.docker=20.10`. `docker` and
 /// `docker compose` are on the machine's `PATH`.
@@ -38,7 +38,7 @@ public final class Docker implements AutoCloseable {
         wrapper = List.of("unshare", "--mount", "--propagation=private");
     }
 
-    /// Starts it and awaits its answer.
+    /// Starts the daemon and waits until it responds.
     ///
     /// @param options of `dockerd`
     public void start(String... options) {
@@ -73,10 +73,10 @@ public final class Docker implements AutoCloseable {
         Objects.requireNonNull(daemon).signal("TERM");
     }
 
-    /// Ends it as a crash does; its containers go on.
+    /// Simulates a crash; the containers keep running.
     public void kill() {
         Objects.requireNonNull(daemon).signal("KILL");
-        // The machine gives these process ids to others soon, and a start would wait for them.
+        // These PIDs are soon reused, and the next start would wait for them to exit.
         machine.sh("rm -f /run/docker.pid /run/docker/containerd/containerd.pid");
     }
 
@@ -86,7 +86,7 @@ public final class Docker implements AutoCloseable {
         return machine.run(line.toArray(String[]::new));
     }
 
-    /// Runs a program of this machine in a container with an image of an empty `/tmp`.
+    /// Runs a program of this machine in a container whose image has only an empty `/tmp`.
     ///
     /// @param options options of `docker run`
     public void run(String name, List<String> options, String... command) {
@@ -152,8 +152,7 @@ public final class Docker implements AutoCloseable {
         return docker(line.toArray(String[]::new));
     }
 
-    /// Also closes the machine, since a control group can be removed only after its processes have
-    /// ended.
+    /// Also closes the machine, since a cgroup can be removed only after its processes exit.
     @Override
     public void close() {
         machine.close();

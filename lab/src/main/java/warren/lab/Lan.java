@@ -19,7 +19,7 @@ public final class Lan implements AutoCloseable {
         this(9);
     }
 
-    /// @param number from 1 to 99, in the place of the 9 above
+    /// @param number from 1 to 99; replaces the 9 above
     public Lan(int number) {
         this.number = number;
         bridge.sh("ip link add br0 type bridge mcast_snooping 0 && ip link set br0 up");
@@ -38,7 +38,7 @@ public final class Lan implements AutoCloseable {
         return machine;
     }
 
-    /// Gives a machine, perhaps of another LAN, an interface here with the addresses of `host`.
+    /// Gives a machine, possibly on another LAN, an interface here with the addresses of `host`.
     void plug(Machine machine, String link, int host) {
         Machine.connect(machine, link, bridge, "port" + host);
         bridge.sh("ip link set port" + host + " master br0 up");

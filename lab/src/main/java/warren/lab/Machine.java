@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// files are the
 /// host's.
 ///
-/// The machine's first process ends when its standard input is closed, at the latest with this JVM.
-/// All processes, mounts, files, namespaces and interfaces of the machine end with it.
+/// The machine's first process exits when its standard input is closed, at the latest with this
+/// JVM. All processes, mounts, files, namespaces and interfaces of the machine go with it.
 public final class Machine implements AutoCloseable {
     private static final String FIRST_PROCESS =
             """
@@ -141,7 +141,7 @@ public final class Machine implements AutoCloseable {
         return runWithInput(input, "sh", "-ec", script).orFail().out();
     }
 
-    /// Starts a program and does not wait for its end.
+    /// Starts a program and does not wait for it to exit.
     ///
     /// @param log a file of the host to which its output is appended; see [#file]
     public Running start(Path log, String... command) {
@@ -158,8 +158,8 @@ public final class Machine implements AutoCloseable {
         }
     }
 
-    /// Ends all programs, and takes away what a kernel that starts has not: links but for the
-    /// machine's Ethernet cables, rules, and files about what runs. Other files stay.
+    /// Kills all programs and removes what a reboot would: links other than the machine's Ethernet
+    /// interfaces, firewall rules, and runtime files. Other files stay.
     public void reboot() {
         sh("kill -KILL -1 || true"); // all but the first process and this one
         sh(
@@ -177,8 +177,7 @@ public final class Machine implements AutoCloseable {
                 """);
     }
 
-    /// Ends everything on the machine, and returns once it is gone. Can be called again without
-    /// effect.
+    /// Stops everything on the machine, and returns once it is gone. Idempotent.
     @Override
     public void close() {
         try {
@@ -186,7 +185,7 @@ public final class Machine implements AutoCloseable {
         } catch (IOException e) {
             throw new LabException("ending " + name + ": " + e.getMessage(), e);
         }
-        // `unshare` ends after the first process, which ends after all others.
+        // `unshare` exits after the first process, which exits after all others.
         holder.onExit().join();
     }
 }

@@ -1,31 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.lab;
 
-/// The kinds of NAT, as routers that hide a LAN behind one address of another. IPv4 and UDP differ
-/// by kind; a packet that nobody inside has asked for ends at the router, which answers nothing.
+/// NAT types, as routers that hide a LAN behind one address on another LAN. They differ for UDP
+/// over IPv4. The router silently drops unsolicited packets.
 ///
 ///     home = new Lan(1)                      internet = new Lan()
 ///     10.1.0.2 ──── 10.1.0.1 router 10.9.0.11 ──── 10.9.0.9
 public enum Nat {
-    /// One port outside for each inside; lets in whoever was sent to, from that port alone. What
-    /// Linux does by itself.
+    /// One external port per internal port; admits only addresses and ports that it has sent to.
+    /// The Linux default.
     PORT_RESTRICTED("", ""),
 
-    /// The same on a router that does not drop what nobody has asked for. It takes that for a
-    /// conversation of its own, so whoever inside sends there later gets another port.
+    /// The same, but the router accepts unsolicited packets. Each creates a conntrack entry, so an
+    /// internal host that later sends to that source gets a different port.
     ACCEPTING("", ""),
 
-    /// Another port outside for each destination.
+    /// A different external port for each destination.
     SYMMETRIC("fully-random", ""),
 
-    /// Lets in whoever was sent to, from any port.
+    /// Admits any port of an address that it has sent to.
     ADDRESS_RESTRICTED("", "ip saddr . udp dport @contacted"),
 
-    /// Lets in everybody.
+    /// Admits any source.
     FULL_CONE("", "meta l4proto udp");
 
-    /// Linux remembers by conversation. `holes` remembers who inside has which port outside, and
-    /// `contacted` to whom that port has sent.
+    /// Conntrack works per flow, so `holes` maps each external port to its internal endpoint, and
+    /// `contacted` lists the addresses that the port has sent to.
     private static final String RULES =
             """
             table ip nat {
@@ -60,24 +60,24 @@ public enum Nat {
             """;
 
     private final String masquerade;
-    private final String letsIn;
+    private final String inboundMatch;
 
-    Nat(String masquerade, String letsIn) {
+    Nat(String masquerade, String inboundMatch) {
         this.masquerade = masquerade;
-        this.letsIn = letsIn;
+        this.inboundMatch = inboundMatch;
     }
 
-    /// Makes a router between two LANs, the gateway of all machines that `inside` has by now. It
-    /// ends with `inside`.
+    /// Creates a router between two LANs, as the gateway of the machines already on `inside`. It is
+    /// closed with `inside`.
     ///
     /// @param host its number on `outside`
     public Machine between(Lan inside, Lan outside, int host) {
         Machine router = inside.gateway("nat", 1);
         outside.plug(router, "wan", host);
         String in =
-                letsIn.isEmpty()
+                inboundMatch.isEmpty()
                         ? ""
-                        : "iifname \"wan\" " + letsIn + " dnat ip to udp dport map @holes";
+                        : "iifname \"wan\" " + inboundMatch + " dnat ip to udp dport map @holes";
         String rules = RULES.replace("OPTION", masquerade).replace("LET_IN", in);
         router.runWithInput(rules, "nft", "-f", "-").orFail();
         if (this == ACCEPTING) {

@@ -4,7 +4,7 @@ package warren.lab;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A machine's own Podman, which has its networks by CNI. Its files disappear with the machine.
+/// A machine's own Podman, with the CNI backend. Its files disappear with the machine.
 public final class Podman implements AutoCloseable {
     private static final String CONFIGURATION =
             """
@@ -64,8 +64,7 @@ public final class Podman implements AutoCloseable {
         return podman(line.toArray(String[]::new));
     }
 
-    /// Also closes the machine, since a control group can be removed only after its processes have
-    /// ended.
+    /// Also closes the machine, since a cgroup can be removed only after its processes exit.
     @Override
     public void close() {
         machine.close();

@@ -39,14 +39,14 @@ public final class ProcessCost {
         return ticks / TICKS;
     }
 
-    /// CPU seconds of all threads of a process until now.
+    /// Total CPU seconds of all threads of a process.
     public static double cpuSeconds(long pid) {
         return parseCpuSeconds(read(pid, "stat"));
     }
 
-    /// CPU seconds until now of all processes of a program.
+    /// Total CPU seconds of all processes of a program.
     ///
-    /// @param stats the files `stat` of the processes, one after the other
+    /// @param stats the processes' `stat` files, concatenated
     public static double cpuSeconds(String stats, String program) {
         return stats.lines()
                 .filter(stat -> stat.contains("(" + program + ")"))
@@ -69,7 +69,7 @@ public final class ProcessCost {
         return parseNumber(read(pid, file), key);
     }
 
-    /// The command's name stands in parentheses and may itself contain spaces and parentheses.
+    /// The command name is in parentheses and may itself contain spaces and parentheses.
     static double parseCpuSeconds(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) / TICKS;
@@ -86,7 +86,7 @@ public final class ProcessCost {
         throw new LabException("no " + key + " in /proc");
     }
 
-    /// A process that has ended has no files.
+    /// A process that has exited has no files.
     private static String read(long pid, String file) {
         return read(Path.of("/proc/" + pid + "/" + file));
     }

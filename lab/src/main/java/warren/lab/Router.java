@@ -14,7 +14,7 @@ public final class Router implements AutoCloseable {
     /// The MTU of all links.
     public static final int JUMBO = 9000;
 
-    private static final String SWALLOW =
+    private static final String DROP_ICMP_ERRORS =
             """
             table inet swallow {
               chain sent {
@@ -35,7 +35,7 @@ public final class Router implements AutoCloseable {
         router.sh("sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1");
     }
 
-    /// Creates a machine on a port of its own.
+    /// Creates a machine on its own router port.
     public Machine machine(String name) {
         Machine machine = new Machine(name);
         machines.add(machine);
@@ -59,9 +59,9 @@ public final class Router implements AutoCloseable {
         router.sh("ip route replace %s dev port%d mtu %d".formatted(address, port, mtu));
     }
 
-    /// Stops telling senders that their packets were too large.
+    /// Stops reporting oversized packets by ICMP: a path MTU black hole.
     public void fallSilent() {
-        router.runWithInput(SWALLOW, "nft", "-f", "-").orFail();
+        router.runWithInput(DROP_ICMP_ERRORS, "nft", "-f", "-").orFail();
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 
 /// A program running on a [Machine].
 ///
-/// @param nsenter the process that this JVM started; it waits for the program and ends with its
+/// @param nsenter the process that this JVM started; it waits for the program and exits with its
 ///     status
 /// @param log the file that contains the program's output
 public record Running(Process nsenter, Path log) {
@@ -28,7 +28,7 @@ public record Running(Process nsenter, Path log) {
         return nsenter.isAlive();
     }
 
-    /// The program's output until now, and anything else in its log.
+    /// The program's output so far, and anything else in its log.
     public String output() {
         try {
             return Files.exists(log) ? Files.readString(log) : "";
@@ -37,7 +37,7 @@ public record Running(Process nsenter, Path log) {
         }
     }
 
-    /// Waits until `condition` holds. Fails at once if the program ends first.
+    /// Waits until `condition` holds. Fails at once if the program exits first.
     public void await(String what, Duration limit, BooleanSupplier condition) {
         Await.until(
                 log + ": " + what,
@@ -79,7 +79,7 @@ public record Running(Process nsenter, Path log) {
         }
     }
 
-    /// Sends a signal such as `TERM` or `KILL` to the program itself, and waits for its end.
+    /// Sends a signal such as `TERM` or `KILL` to the program itself, and waits for it to exit.
     public void signal(String signal) {
         nsenter.children()
                 .forEach(it -> Command.run("kill", "-" + signal, Long.toString(it.pid())));

@@ -47,7 +47,7 @@ public final class Traffic {
         lostBefore = lostSegments();
     }
 
-    /// Waits for more traffic, then ends it.
+    /// Waits for more traffic, then stops it.
     ///
     /// @throws LabException if the TCP connection broke
     public Result stop() {

@@ -11,7 +11,7 @@ import warren.control.PeerStatus;
 ///     a ─ optional NAT ─┬─ hub
 ///     b ─ optional NAT ─┘
 ///
-/// The link of `b` is narrower than that of `a`, so `a` has to discover the path MTU.
+/// The link of `b` has a smaller MTU than that of `a`, so `a` has to discover the path MTU.
 public final class TwoSites implements AutoCloseable {
     public static final String CONTAINER = "c";
     public static final String ADDRESS_A = "10.100.0.2";

@@ -16,8 +16,8 @@ import warren.control.JoinRequest;
 
 /// A machine with Warren installed. Tests use it only through its command line and its API.
 public final class WarrenNode {
-    /// Uses the userspace tunnel even if the kernel has WireGuard, because tests end and starve the
-    /// tunnel's process. A test may write another configuration.
+    /// Uses the userspace tunnel even if the kernel has WireGuard, because tests kill and starve
+    /// the tunnel's process. A test may write another configuration.
     public static final String CONFIGURATION = "tunnel = userspace\n";
 
     private final Machine machine;
@@ -68,7 +68,7 @@ public final class WarrenNode {
         return Objects.requireNonNull(agent);
     }
 
-    /// Ends the tunnel's process, and waits until its interface is gone.
+    /// Stops the tunnel's process, and waits until its interface is gone.
     public void stopTunnel() {
         machine.sh(
                 "rm -f /run/wireguard/*.sock; "
@@ -80,7 +80,7 @@ public final class WarrenNode {
         return new ControlClient(machine.file(ControlClient.SOCKET.toString()));
     }
 
-    /// A question to the agent, which must not fail.
+    /// An API call that must not fail.
     public interface Question<T> {
         T ask(ControlClient agent) throws IOException;
     }
@@ -93,12 +93,12 @@ public final class WarrenNode {
         }
     }
 
-    /// A condition on the answers of the agent's API.
+    /// A condition on the agent's API responses.
     public interface Condition {
         boolean holds(ControlClient agent) throws IOException;
     }
 
-    /// Asks the agent until the condition holds. An agent that does not answer counts as "not yet".
+    /// Polls the agent until the condition holds. No response counts as "not yet".
     public void await(String what, Condition condition) {
         ControlClient client = control();
         Await.until(
@@ -172,7 +172,7 @@ public final class WarrenNode {
         inContainer(container, "ping", "-c1", "-W60", address).orFail();
     }
 
-    /// Pings from a container until an answer arrives.
+    /// Pings from a container until a reply arrives.
     public void awaitPing(String container, String address) {
         Await.until(
                 container + " on " + machine.name() + " reaches " + address,

@@ -29,7 +29,7 @@ class ProcessCostTest {
     }
 
     @Test
-    void readsThisVeryProcess() {
+    void readsTheCurrentProcess() {
         long pid = ProcessHandle.current().pid();
         assertTrue(ProcessCost.cpuSeconds(pid) > 0);
         assertTrue(ProcessCost.residentMegabytes(pid) > 1);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Tests of the parsers in `lab`. The tests that use machines and networks test those.
+/// Tests of the parsers in `lab`. Its machines and networks are covered by the tests that use them.
 @NullMarked
 package warren.lab;
 
