@@ -67,7 +67,7 @@ final class ClusterBenchmark {
         worst(Row.JOIN, size, Scenario::oneJoins);
         worst(Row.RESTART, size, Scenario::allRestart);
         worst(Row.CRASH, size, Scenario::oneCrashes);
-        worst(Row.HEAL, size, Scenario::halvesHeal);
+        worst(Row.HEAL, size, Scenario::partitionHeals);
         if (options.wants(Row.IDLE)) {
             Scenario.Idle idle = new Scenario(size, options.seed()).idle(120);
             add(new Cell(Row.IDLE, size, 1, idle.bytes()));

@@ -29,7 +29,7 @@ record ClusterOptions(
         rows = List.copyOf(rows);
     }
 
-    /// @throws IllegalArgumentException with a line for the user
+    /// @throws IllegalArgumentException with a message for the user
     static ClusterOptions parse(List<String> words) {
         List<Integer> sizes = List.of(10, 200, 1000, 5000);
         List<String> rows = List.of();

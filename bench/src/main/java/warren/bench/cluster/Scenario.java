@@ -14,12 +14,12 @@ import warren.cluster.gossip.MemoryNode;
 final class Scenario {
     static final long SECOND = MemoryCluster.SECOND;
 
-    /// Long enough for all ring sessions to exist and all rumours to end.
+    /// Long enough for all ring sessions to form and all rumours to expire.
     private static final long SETTLE = 40 * SECOND;
 
     private static final long TIMEOUT = 300 * SECOND;
 
-    /// Long enough for all sessions between the halves to expire.
+    /// Long enough for all sessions across the partition to expire.
     private static final long PARTITION = 240 * SECOND;
 
     private final int size;
@@ -30,8 +30,8 @@ final class Scenario {
         this.seed = seed;
     }
 
-    /// Seconds from a newcomer's first packet until all nodes see each other, including the join
-    /// exchange; negative if that never happens. The newcomer verifies every signature.
+    /// Seconds from a joining node's first packet until all nodes see each other, including the
+    /// join exchange; negative if that never happens. The joining node verifies every signature.
     double oneJoins() {
         MemoryCluster cluster = settled(size - 1);
         MemoryNode at = any(cluster, size - 1);
@@ -67,8 +67,8 @@ final class Scenario {
         return until(cluster);
     }
 
-    /// Seconds until all nodes see each other, after the link between two halves has returned.
-    double halvesHeal() {
+    /// Seconds until all nodes see each other after a partition heals.
+    double partitionHeals() {
         MemoryCluster cluster = settled(size);
         cluster.connect((a, b) -> a.index() % 2 == b.index() % 2);
         cluster.run(PARTITION);

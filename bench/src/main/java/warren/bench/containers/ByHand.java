@@ -54,8 +54,8 @@ final class ByHand {
         return hosts;
     }
 
-    /// Warren's userspace tunnels in a row: the machine in the middle opens each packet, routes it
-    /// and seals it again.
+    /// Two userspace tunnels in series: the middle machine decrypts each packet, routes it and
+    /// encrypts it again.
     static TwoHosts twoHops() {
         Lan lan = new Lan();
         Machine a = lan.machine("a", 1);

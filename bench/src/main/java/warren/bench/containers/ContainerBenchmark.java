@@ -11,8 +11,8 @@ import warren.bench.tunnel.Origin;
 import warren.bench.tunnel.Table;
 
 /// `./dev bench containers`: throughput, latency and connection rate between containers on two
-/// Warren nodes, compared with the same by other means. The reference is there twice, so that its
-/// difference from itself can be seen.
+/// Warren nodes, compared with alternatives. The baseline runs twice, to show the measurement
+/// noise.
 public final class ContainerBenchmark {
     private static final String USAGE =
             """
@@ -59,7 +59,7 @@ public final class ContainerBenchmark {
         }
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
         if (what.equals("--guard")) {
-            compare(guarded(WithWarren::oneNode), what, profile, rounds, seconds);
+            compare(rulesetCost(WithWarren::oneNode), what, profile, rounds, seconds);
         }
         compare(contenders(what), what, profile, rounds, seconds);
     }
@@ -117,10 +117,10 @@ public final class ContainerBenchmark {
                 .toList();
     }
 
-    private static List<Supplier<TwoHosts>> guarded(Supplier<TwoHosts> hosts) {
+    private static List<Supplier<TwoHosts>> rulesetCost(Supplier<TwoHosts> hosts) {
         return List.of(
-                () -> WithWarren.unguarded(hosts.get()),
-                () -> WithWarren.unguarded(hosts.get()),
+                () -> WithWarren.withoutRuleset(hosts.get()),
+                () -> WithWarren.withoutRuleset(hosts.get()),
                 hosts);
     }
 
@@ -143,7 +143,7 @@ public final class ContainerBenchmark {
                             ByHand::twoHops,
                             WithWarren::relayed);
             case "--many" -> many();
-            case "--guard" -> guarded(() -> WithWarren.attach(WithWarren.userspace()));
+            case "--guard" -> rulesetCost(() -> WithWarren.attach(WithWarren.userspace()));
             default ->
                     List.of(
                             ByHand::vxlan,

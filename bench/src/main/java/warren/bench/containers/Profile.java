@@ -17,7 +17,7 @@ import warren.bench.tunnel.Table;
 final class Profile {
     private static final String FILE = "/run/perf.data";
 
-    /// A prime frequency does not fall into step with the timer tick.
+    /// A prime frequency avoids lockstep with the timer tick.
     private static final String RECORD =
             "perf record -qNB -a -e cpu-clock -F 1999 -g --kernel-callchains -o " + FILE + " --";
 

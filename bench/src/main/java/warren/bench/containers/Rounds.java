@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.bench.tunnel.Spread;
 import warren.bench.tunnel.Table;
 
-/// What was measured between two hosts, by round.
+/// The measurements between two hosts, by round.
 record Rounds(TwoHosts hosts, List<Sample> samples) {
     /// Long enough for a userspace tunnel to compile its packet path.
     private static final int WARM_UP_SECONDS = 5;

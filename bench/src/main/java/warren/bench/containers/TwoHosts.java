@@ -13,7 +13,7 @@ import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
 
-/// Two machines with a container each that reaches the other. Usually they share a LAN:
+/// Two connected machines with one container each. Usually they share a LAN:
 ///
 ///     ca 10.100.0.2 ── a 10.9.0.1 ──── 10.9.0.2 b ── cb 10.100.0.3
 ///
@@ -26,7 +26,7 @@ record TwoHosts(
     static final String CA = "10.100.0.2";
     static final String CB = "10.100.0.3";
 
-    /// Warren's, as `bench/containers` tells it.
+    /// Warren's launcher, set by `bench/containers`.
     static final String LAUNCHER = Objects.requireNonNull(System.getProperty("warren.launcher"));
 
     static TwoHosts bare(String name) {
@@ -45,12 +45,12 @@ record TwoHosts(
         Cable.controlCongestion(b, "ip -n cb", "cubic");
     }
 
-    /// What one TCP stream did.
+    /// The result of one TCP stream.
     ///
     /// @param gigabits per second
-    /// @param cpu seconds of processor time that a gigabyte took, `iperf3` and the kernel included
-    /// @param ends the same of the tunnels' processes at both ends
-    /// @param middle the same of the processes that forward it
+    /// @param cpu CPU seconds per gigabyte, including `iperf3` and the kernel
+    /// @param ends the part used by the tunnel processes at both ends
+    /// @param middle the part used by the forwarding processes
     record Stream(double gigabits, double cpu, double ends, double middle) {}
 
     /// Starts an `iperf3` server for one stream.
@@ -81,7 +81,7 @@ record TwoHosts(
                 (warren(between) - middle) / gigabytes);
     }
 
-    /// CPU seconds of Warren's processes on a machine until now.
+    /// Total CPU seconds of Warren's processes on a machine.
     private static double warren(@Nullable Machine machine) {
         return machine == null
                 ? 0

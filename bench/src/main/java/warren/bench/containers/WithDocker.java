@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import warren.lab.Docker;
 import warren.lab.Machine;
 
-/// Two machines, each with a Docker of its own, whose containers are on a network `warren`.
+/// Two machines, each with its own Docker daemon and containers on a network `warren`.
 final class WithDocker {
     private static final int STARTS = 9;
 
     private WithDocker() {}
 
-    /// Docker's own driver for containers on several machines, with its defaults. Its VXLAN is not
-    /// encrypted. The two Dockers form a Swarm.
+    /// Docker's overlay driver with its defaults, so its VXLAN is not encrypted. The two daemons
+    /// form a Swarm.
     static TwoHosts overlay() {
         TwoHosts hosts = TwoHosts.bare("Docker's overlay driver");
         Docker a = start(hosts.a());
@@ -23,14 +23,14 @@ final class WithDocker {
         a.docker("swarm", "init", "--advertise-addr=10.9.0.1").orFail();
         String token = a.docker("swarm", "join-token", "--quiet", "worker").orFail().out().strip();
         b.docker("swarm", "join", "--token", token, "10.9.0.1:2377").orFail();
-        // Docker takes an address on each machine for itself, which must not be a container's.
+        // Docker reserves an address on each machine, which must not collide with a container's.
         String addresses = "--subnet=10.100.0.0/24 --ip-range=10.100.0.128/25";
         String create = "network create --driver=overlay --attachable " + addresses + " warren";
         a.docker(create.split(" ", -1)).orFail();
         return withContainers(hosts, a, b);
     }
 
-    /// Containers of Docker on two nodes that have none yet.
+    /// Adds Docker containers to two nodes that have none yet.
     static TwoHosts warren(TwoHosts nodes) {
         Docker a = start(nodes.a());
         Docker b = start(nodes.b());
@@ -53,7 +53,7 @@ final class WithDocker {
         return new TwoHosts(hosts.name(), hosts.a(), hosts.b(), null, parts);
     }
 
-    /// The container's namespace gets the name by which `ip netns` finds it.
+    /// Also names the container's namespace for `ip netns`.
     private static void run(Docker docker, Machine machine, String name, String address) {
         List<String> options = List.of("--network=warren", "--ip=" + address);
         docker.run(name, options, "/usr/bin/sleep", "100000");
@@ -62,9 +62,8 @@ final class WithDocker {
                 "touch %1$s; mount --bind $(%2$s) %1$s".formatted("/run/netns/" + name, sandbox));
     }
 
-    /// How long Docker takes for a container that does nothing, one at a time: on its default
-    /// bridge, which has no names, on another of its bridge networks, on its network for several
-    /// machines, and on Warren's, in turn.
+    /// Times `docker run` of a no-op container, one at a time, alternating between the default
+    /// bridge (no DNS names), a user-defined bridge, Docker's overlay and Warren.
     static String starts(TwoHosts overlay, TwoHosts warren) {
         warren.a().sh("docker network create own");
         double[][] times = new double[4][STARTS];
@@ -85,7 +84,7 @@ final class WithDocker {
                         times[3][median]);
     }
 
-    /// Milliseconds for a container that ends at once.
+    /// Milliseconds to run a container that exits immediately.
     private static double start(Machine machine, String network) {
         long start = System.nanoTime();
         machine.sh(

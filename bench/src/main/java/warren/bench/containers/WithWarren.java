@@ -51,7 +51,7 @@ final class WithWarren {
         return hosts;
     }
 
-    /// @param path by which each must reach the other
+    /// @param path the path type that both nodes must select
     private static List<WarrenNode> connect(TwoHosts hosts, String configuration, String path) {
         WarrenNode a = node(hosts.a(), configuration);
         WarrenNode b = node(hosts.b(), configuration);
@@ -69,8 +69,8 @@ final class WithWarren {
         return attach(new TwoHosts(hosts.name(), hosts.a(), hosts.a(), null, hosts.parts()));
     }
 
-    /// Takes the guard away. The agents, which would restore it, end.
-    static TwoHosts unguarded(TwoHosts hosts) {
+    /// Deletes the nftables ruleset, and kills the agents, which would restore it.
+    static TwoHosts withoutRuleset(TwoHosts hosts) {
         hosts.awaitPing();
         for (Machine machine : new HashSet<>(List.of(hosts.a(), hosts.b()))) {
             machine.sh("pkill -KILL -f '[M]ain agent'; nft delete table inet warren");
@@ -79,7 +79,7 @@ final class WithWarren {
         return new TwoHosts(name, hosts.a(), hosts.b(), null, hosts.parts());
     }
 
-    /// Two nodes behind NATs that let nothing through, and one that forwards for them.
+    /// Two nodes behind NATs that defeat hole punching, and a relay.
     static TwoHosts relayed() {
         Lan internet = new Lan();
         Lan home = new Lan(1);
@@ -96,7 +96,7 @@ final class WithWarren {
         TwoHosts hosts =
                 new TwoHosts("Warren, relayed", a.machine(), b.machine(), c.machine(), lans);
         attach(hosts);
-        hosts.awaitPing(); // a path is looked for once there is traffic
+        hosts.awaitPing(); // traffic triggers path discovery
         awaitPath(a, "b", "relayed by c");
         awaitPath(b, "a", "relayed by c");
         return hosts;

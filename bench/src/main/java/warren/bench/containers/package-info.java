@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How fast containers on two machines talk, beside networks that were set up by hand.
+/// Container-to-container performance across two machines, compared with manual setups.
 @NullMarked
 package warren.bench.containers;
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import warren.lab.Machine;
 
-/// No tunnel: the limit set by the cable and the two network stacks.
+/// No tunnel: the limit set by the link and the two network stacks.
 final class BareCable implements Contender {
     BareCable() {}
 

@@ -3,8 +3,7 @@ package warren.bench.tunnel;
 
 import warren.lab.Machine;
 
-/// The Ethernet cable between the two ends of a tunnel. Each `eth0` has an IPv4 and an IPv6
-/// address.
+/// The Ethernet link between the two ends of a tunnel. Each `eth0` has an IPv4 and an IPv6 address.
 public final class Cable {
     private Cable() {}
 

@@ -18,7 +18,7 @@ interface Contender {
     /// @param logs a folder for the programs' output
     Tunnel open(Machine left, Machine right, Family family, Path logs);
 
-    /// An open tunnel. It ends with its machines.
+    /// An open tunnel. It stops with its machines.
     ///
     /// @param target the address of the right end inside the tunnel, which the left end can reach
     /// @param ends the processes that carry the packets; empty if only the kernel does

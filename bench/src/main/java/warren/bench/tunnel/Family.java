@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.bench.tunnel;
 
-/// The addresses of the two ends for one IP version: outside on the cable, and inside the tunnel.
+/// The underlay and tunnel addresses of the two ends, for one IP version.
 enum Family {
     V4("10.9.0.1", "10.9.0.2", "10.200.0.1", "10.200.0.2", "/32"),
     V6("fd09::1", "fd09::2", "fd0a::1", "fd0a::2", "/128");

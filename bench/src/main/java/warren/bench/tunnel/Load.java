@@ -117,7 +117,7 @@ final class Load {
     private static int read(SocketChannel channel, ByteBuffer buffer) {
         try {
             return channel.read(buffer);
-        } catch (IOException _) { // reset: the source has ended
+        } catch (IOException _) { // reset: the source has exited
             return -1;
         }
     }

@@ -273,7 +273,7 @@ final class ManyPeers {
                         List.of(
                                 ProcessHandle.current().info().command().orElse("java"),
                                 "-XX:+UseSerialGC",
-                                "-XX:-UsePerfData", // or warns where other namespaces have its id
+                                "-XX:-UsePerfData", // or it warns if another namespace uses its PID
                                 "-Xmx64m",
                                 "-Xss512k",
                                 "--enable-native-access=ALL-UNNAMED",
@@ -288,7 +288,7 @@ final class ManyPeers {
         String port = ":%04X ".formatted(Load.COUNT_PORT);
         try {
             return Files.readString(Path.of("/proc/" + machine.pid() + "/net/tcp6")).contains(port);
-        } catch (IOException _) { // the machine is ending: the wait has a time limit
+        } catch (IOException _) { // the machine is stopping: the wait has a time limit
             return false;
         }
     }

@@ -76,7 +76,7 @@ record Nebula(DebianPackages.Programs programs) implements Contender {
                 () -> {
                     try {
                         return Files.readString(routes).contains("wg0");
-                    } catch (IOException _) { // the machine is ending: the wait has a time limit
+                    } catch (IOException _) { // the machine is stopping: the wait has a time limit
                         return false;
                     }
                 });

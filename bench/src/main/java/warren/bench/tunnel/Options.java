@@ -54,7 +54,7 @@ record Options(
         peers = List.copyOf(peers);
     }
 
-    /// @throws IllegalArgumentException with a line for the user
+    /// @throws IllegalArgumentException with a message for the user
     static Options parse(List<String> words) {
         Path root = Path.of(".");
         boolean quick = words.contains("--quick");

@@ -26,10 +26,10 @@ public record Origin(
         double busy,
         String commit,
         Instant time) {
-    /// If other programs use more than a tenth of the machine, the results show it.
+    /// Background load above a tenth of the machine distorts the results.
     private static final double QUIET = 0.1;
 
-    private static final int LOOK_SECONDS = 2;
+    private static final int SAMPLE_SECONDS = 2;
 
     public static Origin here(Path root) {
         String cpuinfo = read("/proc/cpuinfo");
@@ -38,7 +38,7 @@ public record Origin(
                 cpuinfo.contains(" avx512f"),
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("os.version"),
-                othersAtWork(),
+                backgroundLoad(),
                 commit(root),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
     }
@@ -63,12 +63,12 @@ public record Origin(
         return busy <= QUIET * cores;
     }
 
-    /// How many processors are busy. The load average would include programs that have just ended,
+    /// How many processors are busy. The load average would include programs that have just exited,
     /// such as the build of the benchmark.
-    private static double othersAtWork() {
+    private static double backgroundLoad() {
         double before = ProcessCost.busySeconds();
         long start = System.nanoTime();
-        pause(LOOK_SECONDS);
+        pause(SAMPLE_SECONDS);
         double seconds = (System.nanoTime() - start) / 1e9;
         return (ProcessCost.busySeconds() - before) / seconds;
     }

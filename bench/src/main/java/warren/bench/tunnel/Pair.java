@@ -20,7 +20,7 @@ import warren.lab.Running;
 /// The two running ends of one contender, and the tests on them. Each test runs on the pairs of all
 /// contenders in turn, so that compared results were measured only seconds apart.
 final class Pair implements AutoCloseable {
-    /// Also the warm-up: the JVM compiles for the first two or three.
+    /// Also the warm-up: the JIT compiles for the first two or three seconds.
     private static final int RAMP_SECONDS = 8;
 
     private static final int PINGS = 1000;
@@ -74,7 +74,7 @@ final class Pair implements AutoCloseable {
         right.close();
     }
 
-    /// The results until now.
+    /// The results so far.
     Map<Figure, Double> figures() {
         return Map.copyOf(figures);
     }
@@ -96,7 +96,7 @@ final class Pair implements AutoCloseable {
                 return Files.readString(Path.of("/proc/" + machine.pid() + "/net/tcp6"))
                         .lines()
                         .anyMatch(line -> line.contains(":1451 ") && line.contains(" 0A "));
-            } catch (IOException _) { // the machine is ending: the wait has a time limit
+            } catch (IOException _) { // the machine is stopping: the wait has a time limit
                 return false;
             }
         }

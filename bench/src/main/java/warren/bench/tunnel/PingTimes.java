@@ -32,7 +32,7 @@ final class PingTimes {
         return new PingTimes(sorted);
     }
 
-    /// The smallest time such that at least `share` (0 to 1) of the answers were not slower.
+    /// The smallest time such that at least `share` (0 to 1) of the replies were not slower.
     double quantile(double share) {
         int rank = (int) Math.ceil(share * sorted.length);
         return sorted[Math.max(rank, 1) - 1];

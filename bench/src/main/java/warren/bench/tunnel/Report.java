@@ -10,7 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The results as text for people, or as JSON for programs. Immutable.
+/// The results as text or JSON. Immutable.
 ///
 /// @param versions the exact version of each contender
 record Report(Origin origin, Options options, Map<String, String> versions, Results results) {

@@ -20,7 +20,7 @@ import warren.lab.Running;
 final class Soak {
     private static final int SAMPLE_SECONDS = 5;
 
-    /// The maximum size of a message on the cable. A socket that drops a message counts it as one,
+    /// The maximum size of a message on the link. A socket that drops a message counts it as one,
     /// whatever its size.
     private static final long MESSAGE_BYTES = 65_535;
 
@@ -86,7 +86,7 @@ final class Soak {
             }
             before = passed;
         }
-        Origin.pause(3); // packets may still be on their way
+        Origin.pause(3); // packets may still be in flight
         for (SoakedEnd end : ends) {
             end.settle();
         }
@@ -126,7 +126,7 @@ final class Soak {
         return findings.verdict();
     }
 
-    /// Checks that no more is lost than sockets and cable report as dropped.
+    /// Checks that the loss does not exceed the drops reported by the sockets and the link.
     private static void lost(Findings findings, SoakedEnd from, SoakedEnd to) {
         long sent = from.transferred(SoakedEnd.SENT);
         long lost = sent - to.transferred(SoakedEnd.RECEIVED);

@@ -19,7 +19,7 @@ final class SoakedEnd {
     /// keeps pages.
     private static final double GROWTH_MEGABYTES = 4;
 
-    /// Compiler threads of the JVM, which start and end at any time.
+    /// JIT compiler threads, which start and exit at any time.
     private static final int COMPILERS = 4;
 
     private static final double HEAP_GROWTH_MEGABYTES = 0.5;
@@ -160,7 +160,7 @@ final class SoakedEnd {
     private static String comm(long pid) {
         try {
             return read(pid, "comm").strip();
-        } catch (LabException _) { // it has ended, which is reported soon
+        } catch (LabException _) { // it has exited, which is reported soon
             return "";
         }
     }

@@ -52,7 +52,7 @@ final class ClusterOptionsTest {
         assertTrue(scenario.oneJoins() >= 0);
         assertTrue(scenario.allRestart() >= 0);
         assertTrue(scenario.oneCrashes() > 0);
-        assertTrue(scenario.halvesHeal() >= 0);
+        assertTrue(scenario.partitionHeals() >= 0);
         assertTrue(scenario.idle(10).bytes() > 0);
         assertEquals(0, scenario.falseDeaths(60));
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Tests how the cluster benchmark parses its options and judges results. To test the whole
+/// Tests how the cluster benchmark parses its options and evaluates results. To test the whole
 /// benchmark, run it.
 @NullMarked
 package warren.bench.cluster;

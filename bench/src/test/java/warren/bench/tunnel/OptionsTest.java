@@ -19,7 +19,7 @@ class OptionsTest {
     }
 
     @Test
-    void peersMayBeNone() {
+    void peerListMayBeEmpty() {
         assertEquals(
                 List.of("warren:jce"),
                 Options.parse(List.of("--peers", "", "--ours", "warren:jce")).contenders());

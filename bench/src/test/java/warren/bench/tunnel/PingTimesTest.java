@@ -30,7 +30,7 @@ class PingTimesTest {
     }
 
     @Test
-    void noAnswerIsAnError() {
+    void noReplyIsAnError() {
         assertThrows(
                 LabException.class, () -> PingTimes.parse("1 packets transmitted, 0 received"));
     }

@@ -20,7 +20,7 @@ class SpreadTest {
     }
 
     @Test
-    void nothingHasNoSpread() {
+    void emptyListHasNoSpread() {
         assertNull(Spread.of(List.of()));
     }
 
