@@ -26,8 +26,8 @@ import warren.lab.Lan;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
-/// Which node gets which address: one in another node's block, one that is in use, and one that
-/// both halves of a divided cluster assigned. All steps use one cluster, in order.
+/// Address assignment: an address in another node's block, one that is in use, and one that both
+/// sides of a partition assigned. All steps use one cluster, in order.
 ///
 ///     a 10.9.0.1 ─┐
 ///     b 10.9.0.2 ─┼─ lan
@@ -37,7 +37,7 @@ import warren.lab.WarrenNode;
 @Scenario
 final class AddressesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final String BOTH_WANT = "10.100.0.50";
+    private static final String CONTESTED = "10.100.0.50";
 
     @AutoClose private static Lan lan;
     private static WarrenNode a;
@@ -111,10 +111,10 @@ final class AddressesTest {
 
     @Test
     @Order(4)
-    void anAddressAssignedInBothHalvesIsolatesOneContainerAfterHealing() {
+    void partitionConflictIsolatesOneContainer() {
         lan.cable(3, false);
-        b.container("x", BOTH_WANT);
-        c.container("y", BOTH_WANT);
+        b.container("x", CONTESTED);
+        c.container("y", CONTESTED);
         lan.cable(3, true);
 
         Await.until(
@@ -136,10 +136,10 @@ final class AddressesTest {
                                 + " ("),
                 status);
         JsonNode conflict = loser.json("addresses").at("/conflicts/0");
-        assertEquals(BOTH_WANT, conflict.path("address").asString());
+        assertEquals(CONTESTED, conflict.path("address").asString());
         assertEquals(winner.machine().name(), conflict.path("winner").asString());
         assertFalse(winner.warren("status").orFail().out().contains("has an address conflict"));
-        a.awaitPing("ca", BOTH_WANT);
+        a.awaitPing("ca", CONTESTED);
         String own = a.json("status").at("/containers/0/address").asString();
         winner.awaitPing(kept, own);
         assertNotEquals(
@@ -149,7 +149,7 @@ final class AddressesTest {
 
         winner.warren("detach", kept).orFail();
         loser.await("the isolated one is back", agent -> agent.addresses().conflicts().isEmpty());
-        a.awaitPing("ca", BOTH_WANT);
+        a.awaitPing("ca", CONTESTED);
         loser.awaitPing(isolated, own);
     }
 
@@ -165,7 +165,7 @@ final class AddressesTest {
 
     @Test
     @Order(6)
-    void noLogHoldsAnException() {
+    void logsHaveNoException() {
         for (WarrenNode node : List.of(a, b, c)) {
             assertFalse(node.log().contains("Exception"), node::log);
         }

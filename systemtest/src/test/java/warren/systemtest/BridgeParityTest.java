@@ -90,8 +90,8 @@ final class BridgeParityTest {
 
     @Test
     @Order(3)
-    void theAgentNoticesThatContainersOfPodmanAndContainerdEnd() {
-        new EngineChecks(cluster, warren).theAgentNoticesThatContainersEnd();
+    void agentDetectsPodmanAndContainerdExits() {
+        new EngineChecks(cluster, warren).agentDetectsContainerExits();
     }
 
     @TestFactory

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Nothing else would notice when one cannot be made: Warren runs without them, slower.
+/// Nothing else would notice a missing AOT cache: Warren runs without them, only slower.
 class CachesTest {
     @Test
-    void theBuildMakesAllStartUpCaches() {
+    void buildCreatesAllAotCaches() {
         Path dist = Path.of(Dist.launcher()).getParent().getParent();
         for (String cache : List.of("warren.aot", "agent.aot", "wireguard.aot")) {
             assertTrue(Files.exists(dist.resolve(cache)), "see " + dist.resolve(cache + ".log"));

@@ -31,7 +31,7 @@ final class CloudVmTest {
                 .sh("nft add rule ip nat inbound iifname wan dnat to 10.1.0.2");
         WarrenNode b = new WarrenNode(internet.machine("b", 2), LAUNCHER);
         WarrenNode c = new WarrenNode(internet.machine("c", 3), LAUNCHER);
-        // As on the internet, the private address has a route that leads nowhere.
+        // As on the internet, the route to the private address is a black hole.
         List.of(b, c).forEach(node -> node.machine().sh("ip route add 10.1.0.0/16 via 10.9.0.99"));
         vm.init();
         b.startAgent();

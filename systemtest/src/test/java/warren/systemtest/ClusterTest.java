@@ -37,7 +37,7 @@ final class ClusterTest {
     private static WarrenNode c;
 
     @BeforeAll
-    static void plugThreeNodes() {
+    static void createThreeNodes() {
         lan = new Lan();
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);
@@ -121,7 +121,7 @@ final class ClusterTest {
 
     @Test
     @Order(6)
-    void aKilledTunnelComesBackByItself() {
+    void killedTunnelIsRestarted() {
         String before = b.json("status").at("/node/publicKey").asString();
         b.stopTunnel();
         awaitEveryPair();
@@ -130,7 +130,7 @@ final class ClusterTest {
 
     @Test
     @Order(7)
-    void everythingStoppedAndStartedTogetherComesBack() {
+    void recoversFromFullRestart() {
         for (WarrenNode node : nodes()) {
             node.stopAgent("KILL");
             node.stopTunnel();
@@ -159,7 +159,7 @@ final class ClusterTest {
 
     @Test
     @Order(9)
-    void noLogHoldsAnExceptionOrASecret() {
+    void logsHaveNoExceptionOrSecret() {
         String token = a.warren("token").orFail().out().strip();
         for (WarrenNode node : nodes()) {
             assertFalse(node.log().contains("Exception"), node::log);

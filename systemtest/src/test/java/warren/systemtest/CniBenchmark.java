@@ -11,11 +11,11 @@ import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
-/// `./dev bench cni`: the time of `ADD` and `DEL`, in turn with the reference plugins `ptp` and
+/// `./dev bench cni`: the time of `ADD` and `DEL`, alternating with the reference plugins `ptp` and
 /// `host-local`. Those run on a machine without an agent, which would react to their links.
 @Tag("root")
 final class CniBenchmark {
-    /// Has a plugin add and remove a container, and prints how long each took, in microseconds.
+    /// Adds and removes a container with a plugin, and prints both times in microseconds.
     private static final String ROUND =
             """
             call() {

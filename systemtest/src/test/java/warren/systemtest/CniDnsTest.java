@@ -17,7 +17,7 @@ import warren.lab.Podman;
 import warren.lab.UpstreamDns;
 import warren.lab.WarrenNode;
 
-/// Names between Docker, Podman and containerd, each on its own node.
+/// Name resolution between Docker, Podman and containerd, each on its own node.
 @Tag("root")
 @Tag("long")
 final class CniDnsTest {

@@ -29,8 +29,8 @@ import warren.lab.Machine;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
-/// Containers that get the overlay network by CNI: those of two real containerds, and network
-/// namespaces for which the test calls the plugins as a runtime does.
+/// Containers attached through CNI: those of two real containerd daemons, and network namespaces
+/// for which the test calls the plugins as a runtime does.
 @Tag("root")
 final class CniTest {
     @AutoClose private static Lan lan;
@@ -55,9 +55,9 @@ final class CniTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void assertNothingIsLeft() {
         a.machine().sh("ip --all netns delete");
-        for (WarrenNode node : List.of(a, b)) { // where a test has failed
+        for (WarrenNode node : List.of(a, b)) { // in case a test failed
             node.machine().sh("pkill -KILL sleep || true");
         }
         awaitContainers(a, List.of());
@@ -104,7 +104,7 @@ final class CniTest {
         return a.machine().runWithInput(configuration.toString(), line.toArray(String[]::new));
     }
 
-    /// A plugin's part of the network configuration that is installed, as a runtime passes it on.
+    /// A plugin's part of the installed network configuration, as a runtime passes it.
     private static ObjectNode configuration(int plugin, String version) {
         String file = a.machine().sh("cat /etc/cni/net.d/10-warren.conflist");
         JsonNode list = JsonMapper.shared().readTree(file);
@@ -121,7 +121,7 @@ final class CniTest {
     }
 
     /// What the plugin prints for each container.
-    private static List<String> atOnce(String command, List<String> names) {
+    private static List<String> callConcurrently(String command, List<String> names) {
         ObjectNode configuration = warren("1.0.0");
         try (var all = Executors.newFixedThreadPool(names.size())) {
             List<CompletableFuture<String>> calls =
@@ -140,17 +140,17 @@ final class CniTest {
     }
 
     @Test
-    void manyContainersComeAndGoAtOnce() {
+    void parallelAddsAndDelsWork() {
         List<String> names = IntStream.range(0, 20).mapToObj(i -> "many" + i).toList();
         names.forEach(CniTest::namespace);
-        List<String> results = atOnce("ADD", names);
+        List<String> results = callConcurrently("ADD", names);
         Set<String> addresses =
                 results.stream()
                         .map(out -> JsonMapper.shared().readTree(out).at("/ips/0/address"))
                         .map(JsonNode::stringValue)
                         .collect(toSet());
         assertEquals(names.size(), addresses.size(), results::toString);
-        assertEquals(names.size(), atOnce("DEL", names).size());
+        assertEquals(names.size(), callConcurrently("DEL", names).size());
         awaitContainers(a, List.of());
     }
 
@@ -190,7 +190,7 @@ final class CniTest {
         for (ObjectNode next : chain) {
             next.set("prevResult", result);
         }
-        call("CHECK", "web", chain.getLast()).orFail(); // that of portmap 1.1.1 always fails
+        call("CHECK", "web", chain.getLast()).orFail(); // portmap 1.1.1 always fails CHECK
         for (ObjectNode next : chain) {
             call("DEL", "web", next).orFail();
         }
@@ -243,7 +243,7 @@ final class CniTest {
         Await.until("it is gone", () -> !b.json("status").toString().contains(problem));
     }
 
-    /// Podman 4 selects its backend permanently at its first run, and takes any CNI network for a
+    /// Podman 4 selects its backend permanently at its first run, and treats any CNI network as a
     /// sign that the host uses CNI. It only checks that netavark exists.
     @Test
     void enablingDoesNotSwitchANewPodmanToCni() {
@@ -278,7 +278,7 @@ final class CniTest {
     /// "The plugin should output via standard-out a json-serialized version result object", with
     /// "the value of `cniVersion` specified on input".
     @Test
-    void versionsAreThoseThatAddTakes() {
+    void addAcceptsReportedVersions() {
         ObjectNode old = warren("0.4.0");
         JsonNode answer = JsonMapper.shared().readTree(call("VERSION", "", old).orFail().out());
         assertEquals("0.4.0", answer.path("cniVersion").stringValue());

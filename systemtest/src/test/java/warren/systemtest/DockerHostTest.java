@@ -21,11 +21,11 @@ import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
-/// Node `a` runs beside a real Docker, which makes the host drop unknown traffic. Node `b` is on a
-/// host that never forwarded anything.
+/// Node `a` runs alongside a real Docker, which makes the host drop unknown traffic. Node `b` is on
+/// a host that had forwarding disabled.
 ///
 ///     ca  10.100.0.2 ─┬ a 10.9.0.1 ─┐
-///     web 172.17.0.2 ─┘             ├─ lan ─ outsider 10.9.0.9, everybody's default route
+///     web 172.17.0.2 ─┘             ├─ lan ─ outsider 10.9.0.9, the default gateway
 ///     cb  10.100.0.3 ─┬ b 10.9.0.2 ─┘
 ///     lan 172.31.0.2 ─┘
 @Tag("root")
@@ -63,7 +63,7 @@ final class DockerHostTest {
     }
 
     @Test
-    void containersReachEachOtherAndTheOutside() {
+    void containersReachPeersAndExternalHosts() {
         a.awaitPing("ca", CB);
         b.awaitPing("cb", CA);
         for (String address : OUTSIDE) {
@@ -74,7 +74,7 @@ final class DockerHostTest {
 
     /// When Docker itself enables forwarding, it also sets the policy of FORWARD to drop again.
     @Test
-    void aFlushAndARestartOfDockerAreMendedWithinSeconds() {
+    void recoversAfterFlushAndDockerRestart() {
         a.awaitPing("ca", CB);
         docker.stop();
         a.machine().sh("nft flush ruleset; sysctl -qw net.ipv4.ip_forward=0");
@@ -87,7 +87,7 @@ final class DockerHostTest {
     }
 
     @Test
-    void dockersOwnContainersAndPublishedPortsGoOnWorking() {
+    void bridgeContainersAndPortsKeepWorking() {
         docker.run("web", List.of("--publish=8080:80"), "/usr/bin/iperf3", "-s", "-p", "80");
         docker.run("shut", List.of(), "/usr/bin/iperf3", "-s", "-p", "80");
         Await.until(
@@ -112,7 +112,7 @@ final class DockerHostTest {
     }
 
     @Test
-    void aFirewallThatDropsWhatContainersSendIsNamed() {
+    void detectsFirewallDroppingContainerPackets() {
         b.awaitPing("cb", CA);
         b.machine()
                 .sh(
@@ -132,7 +132,7 @@ final class DockerHostTest {
     }
 
     @Test
-    void aHostThatWasNoRouterForwardsForContainersAlone() {
+    void nonRouterForwardsOnlyForContainers() {
         b.awaitPing("cb", OUTSIDE.getFirst());
         b.machine()
                 .sh(
@@ -150,7 +150,7 @@ final class DockerHostTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void aNodeThatLeavesPutsEverythingBack() {
+    void leaveRestoresHost() {
         for (WarrenNode node : List.of(a, b)) {
             node.warren("leave", "--force").orFail();
         }

@@ -27,18 +27,18 @@ import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
-/// Containers of two real Dockers in the overlay network. `db` runs on b all the time.
+/// Containers of two real Docker daemons on the overlay. `db` runs on b throughout.
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DockerNetworkTest {
     private static final String OUTSIDE = "10.9.0.9";
     private static final String[] SLEEP = {"/usr/bin/sleep", "1000"};
 
-    /// Containers of each node that come and go at once. `./dev test --all` has more.
-    private static final int CROWD = Integer.getInteger("warren.containers", 5);
+    /// Containers per node that start and stop concurrently. `./dev test --all` uses more.
+    private static final int CONTAINERS = Integer.getInteger("warren.containers", 5);
 
-    /// So many that each starts in time on a machine with few cores.
-    private static final int AT_ONCE = 10;
+    /// Few enough that each starts in time on a machine with few cores.
+    private static final int MAX_CONCURRENT = 10;
 
     @AutoClose private static Lan lan;
     private static WarrenNode a;
@@ -67,7 +67,7 @@ final class DockerNetworkTest {
     }
 
     @AfterEach
-    void removeWhatRunsOnA() {
+    void removeContainersOnA() {
         a.machine().sh("docker ps --all --quiet | xargs --no-run-if-empty docker rm --force");
         awaitContainersOnA(List.of());
     }
@@ -110,7 +110,7 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void containersReachEachOtherAndTheOutside() {
+    void containersReachPeersAndTheLan() {
         run(onA, "web");
         awaitPing(onA, "web", db);
         awaitPing(onA, "web", inspect(onB, "db", "GlobalIPv6Address"));
@@ -120,7 +120,7 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void anAddressAskedForIsGivenOnceInTheWholeCluster() {
+    void staticAddressIsUniqueInTheCluster() {
         run(onA, "web", "--ip=10.100.7.7");
         awaitPing(onB, "db", "10.100.7.7");
         Command.Result second =
@@ -128,7 +128,7 @@ final class DockerNetworkTest {
         assertTrue(second.err().contains("10.100.7.7 is in use on node a"), second.toString());
     }
 
-    private static void createSeparate(Docker docker, String subnet, String name) {
+    private static void createIsolated(Docker docker, String subnet, String name) {
         docker.docker(
                         "network",
                         "create",
@@ -140,9 +140,9 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void containersOfASeparateNetworkReachEachOtherAndNobodyElse() {
-        createSeparate(onA, "10.100.200.0/24", "blue");
-        createSeparate(onB, "10.100.200.0/24", "blue");
+    void isolatedNetworkBlocksOtherNetworks() {
+        createIsolated(onA, "10.100.200.0/24", "blue");
+        createIsolated(onB, "10.100.200.0/24", "blue");
         onA.run("one", List.of("--network=blue"), SLEEP);
         onB.run("two", List.of("--network=blue"), SLEEP);
         run(onA, "web");
@@ -154,7 +154,7 @@ final class DockerNetworkTest {
                         inspect(onB, "two", "blue", "GlobalIPv6Address"));
         two.forEach(address -> awaitPing(onA, "one", address));
 
-        // Docker gives a container routes to its own network alone; this one has a default route.
+        // Docker routes a container only to its own network; this one has a default route.
         a.machine().sh("ip netns add loose");
         a.warren("attach", "loose", "--netns", "/run/netns/loose", "--ip", "10.100.200.0/24")
                 .orFail();
@@ -169,7 +169,7 @@ final class DockerNetworkTest {
             assertFalse(pings(onA, "web", address), address);
             assertFalse(pings(onB, "db", address), address);
         }
-        // No container may have to wait for what it cannot reach.
+        // An unreachable destination must fail at once, not time out.
         String refused = onA.exec("one", "/bin/bash", "-c", "</dev/tcp/%s/80".formatted(db)).err();
         assertTrue(refused.contains("No route to host"), refused);
         assertTrue(a.warren("why", "web", "loose").out().contains("are isolated from each other"));
@@ -216,7 +216,7 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void whileTheAgentIsAwayContainersGoOnAndDockerWaitsForIt() {
+    void containersWorkAndDockerWaitsWhileTheAgentIsDown() {
         run(onA, "web");
         a.stopAgent("KILL");
         awaitPing(onA, "web", db);
@@ -233,7 +233,7 @@ final class DockerNetworkTest {
     }
 
     @Test
-    void aKilledDockerFindsItsContainersAgainOrLeavesNothingOfThem() {
+    void aKilledDockerRestoresOrCleansUpItsContainers() {
         run(onA, "web");
         run(onA, "always", "--restart=always");
         onA.kill();
@@ -250,9 +250,9 @@ final class DockerNetworkTest {
 
     @Test
     @Tag("long")
-    void manyContainersAtOnceOnBothNodesComeAndGo() {
-        try (var all = Executors.newFixedThreadPool(2 * AT_ONCE)) {
-            for (int i = 0; i < CROWD; i++) {
+    void manyContainersStartAndStopInParallelOnBothNodes() {
+        try (var all = Executors.newFixedThreadPool(2 * MAX_CONCURRENT)) {
+            for (int i = 0; i < CONTAINERS; i++) {
                 String name = "crowd" + i;
                 all.execute(() -> run(onA, name));
                 all.execute(() -> run(onB, name));
@@ -264,8 +264,8 @@ final class DockerNetworkTest {
                     .path("containers")
                     .forEach(it -> addresses.add(it.path("address").stringValue()));
         }
-        assertEquals(2 * CROWD + 1, addresses.size(), "none twice; db has one");
-        assertEquals(CROWD, pairs(a));
+        assertEquals(2 * CONTAINERS + 1, addresses.size(), "none twice; db has one");
+        assertEquals(CONTAINERS, pairs(a));
         String remove = "docker ps --quiet --filter name=crowd | xargs -P 9 -n 1 docker rm --force";
         List.of(a, b).parallelStream().forEach(node -> node.machine().sh(remove));
         assertEquals(0, pairs(a));
@@ -278,7 +278,7 @@ final class DockerNetworkTest {
         return links.lines().filter(it -> it.startsWith("w")).count() - 1; // the tunnel
     }
 
-    /// The node's own address included.
+    /// Includes the node's own address.
     private static long inUse(WarrenNode node) {
         return node.json("addresses")
                 .at("/owners/0/prefixes")
@@ -289,15 +289,15 @@ final class DockerNetworkTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void theNetworkIsTakenBackOnceNobodyUsesIt() {
-        createSeparate(onA, "10.100.201.0/24", "green");
+    void networkIsRemovedOnceUnused() {
+        createIsolated(onA, "10.100.201.0/24", "green");
         onA.run("web", List.of("--network=green"), SLEEP);
         Command.Result refused = a.warren("docker", "disable");
         assertTrue(
                 refused.err().contains("cannot remove a Docker network: green has web"),
                 refused.toString());
         onA.docker("network", "inspect", "warren", "green").orFail();
-        removeWhatRunsOnA();
+        removeContainersOnA();
         a.warren("docker", "disable").orFail();
         String left = onA.docker("network", "ls", "--format", "{{.Driver}}").orFail().out();
         assertFalse(left.contains("warren"), left);

@@ -11,7 +11,7 @@ import warren.lab.Await;
 import warren.lab.DockerCluster;
 import warren.lab.WarrenNode;
 
-/// What Warren offers the containers of different engines, and bridges do not.
+/// What Warren offers containers of different engines that bridges do not.
 record EngineChecks(DockerCluster cluster, Deployment deployment) {
     void containersReachAndResolveEachOther() {
         List<Engines.Server> all = deployment.engineServers();
@@ -59,7 +59,7 @@ record EngineChecks(DockerCluster cluster, Deployment deployment) {
     }
 
     /// Removes the far host's containers of Podman and containerd.
-    void theAgentNoticesThatContainersEnd() {
+    void agentDetectsContainerExits() {
         Engines far = deployment.engines().getLast();
         String podman = far.get("podman").name();
         far.podman.podman("restart", "--time=0", podman).orFail();

@@ -91,7 +91,7 @@ final class Engines implements AutoCloseable {
         return engine + "-" + machine.name();
     }
 
-    /// With an explicit address, or an older docker-proxy answers UDP from another one.
+    /// With an explicit address, or an older docker-proxy replies to UDP from another one.
     private List<String> options(String network, int port) {
         String publish = "--publish=" + Deployment.addressOf(machine) + ":" + port + ":80";
         return List.of("--network=" + network, publish, publish + "/udp");

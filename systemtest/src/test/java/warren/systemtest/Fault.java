@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A row of the fault table, as seen from node `a` of a [FaultLab].
 ///
-/// @param words what the printed problem must contain
-/// @param remedy does what the words say; null if the finding must carry a command
+/// @param words text that the printed problem must contain
+/// @param remedy follows the printed advice; null if the finding must carry a command
 /// @param cleanup returns the lab to its initial state after the problem has cleared
 /// @param related other codes that are true of this fault, as another node or command sees it
 /// @param firewall the node whose own firewall drops packets that Warren counts; null if none does

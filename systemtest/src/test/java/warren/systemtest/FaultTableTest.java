@@ -196,8 +196,8 @@ final class FaultTableTest {
                 && reports("why", codes, agent -> why(agent, path));
     }
 
-    /// What `why` is asked about: the container on `b`, unless the fault has removed `b` or has
-    /// left an old `c` behind.
+    /// The target of `why`: the container on `b`, unless the fault has removed `b` or has left an
+    /// old `c` behind.
     private static String target() {
         if (lab.a.ask(ControlClient::status).peers() == null) {
             return FaultLab.CB;

@@ -237,7 +237,7 @@ final class Faults {
                 fault("reinstalled", "peer-replaced", FaultLab::reinstallC)
                         .remedy("now has its address", Faults::forgetAsPrinted)
                         .related("duplicate-name"),
-                // An evicted node calls members at random, so a must be the only one.
+                // An evicted node contacts members at random, so a must be the only one.
                 fault(
                                 "evicted-peer-runs",
                                 "evicted-node-running",

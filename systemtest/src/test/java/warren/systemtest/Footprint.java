@@ -33,14 +33,14 @@ record Footprint(long rssKib, long pssKib, int threads, double cpuSeconds) {
             Path namespace = namespace(machine.pid());
             return all.filter(path -> path.getFileName().toString().matches("[0-9]+"))
                     .map(path -> Long.parseLong(path.getFileName().toString()))
-                    .filter(pid -> plays(pid, role, namespace))
+                    .filter(pid -> hasRole(pid, role, namespace))
                     .findFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static boolean plays(long pid, Role role, Path namespace) {
+    private static boolean hasRole(long pid, Role role, Path namespace) {
         try {
             List<String> words =
                     Arrays.asList(Files.readString(PROC.resolve(pid + "/cmdline")).split("\0", -1));
@@ -52,7 +52,7 @@ record Footprint(long rssKib, long pssKib, int threads, double cpuSeconds) {
                     };
             return matches && namespace.equals(namespace(pid));
         } catch (IOException _) {
-            return false; // it has just ended
+            return false; // it has just exited
         }
     }
 

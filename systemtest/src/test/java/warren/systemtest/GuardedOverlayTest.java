@@ -23,11 +23,11 @@ import warren.lab.WarrenNode;
 
 /// Attacks on the overlay network that do not touch the encryption: by an outsider on the LAN, by a
 /// container, and by a member through the tunnel; also traffic while the tunnel is down. The tests
-/// count the packets that arrive, whether or not an answer comes back.
+/// count the packets that arrive, whether or not a reply comes back.
 ///
 ///     cz  10.100.0.4 ─┐
 ///     ca  10.100.0.2 ─┴ a 10.9.0.1 ─┐
-///     lan 172.31.0.2 ─┘             ├─ lan ─ outsider 10.9.0.9, everybody's default route
+///     lan 172.31.0.2 ─┘             ├─ lan ─ outsider 10.9.0.9, the default gateway
 ///     cb  10.100.0.3 ── b 10.9.0.2 ─┘
 @Tag("root")
 final class GuardedOverlayTest {
@@ -35,12 +35,12 @@ final class GuardedOverlayTest {
     private static final String CB = "10.100.0.3";
     private static final String CZ = "10.100.0.4";
 
-    /// How long to wait for an answer that must not come. The tests also count the packets that
+    /// How long to wait for a reply that must not come. The tests also count the packets that
     /// arrive.
-    private static final String SOON = "-W0.3";
+    private static final String SHORT_WAIT = "-W0.3";
 
-    /// Pings ca with a loose source route (RFC 791) over a. The program `ping` may not do that.
-    private static final String PING_BY_A =
+    /// Pings ca with a loose source route (RFC 791) via a, which `ping` may not do.
+    private static final String SOURCE_ROUTED_PING =
             """
             socket(S, AF_INET, SOCK_RAW, 1);
             setsockopt(S, 0, 4, pack("C8", 1, 131, 7, 4, 10, 9, 0, 1)) or die $!;
@@ -49,7 +49,7 @@ final class GuardedOverlayTest {
                     .formatted(CA);
 
     /// Sends a datagram to the outsider from the port of the node's tunnel.
-    private static final String AS_THE_TUNNEL =
+    private static final String SEND_FROM_TUNNEL_PORT =
             """
             socket(S, AF_INET, SOCK_DGRAM, 17);
             bind(S, sockaddr_in(51820, INADDR_ANY)) or die $!;
@@ -82,8 +82,7 @@ final class GuardedOverlayTest {
         b = Dist.node(lan, "b", 2);
         outsider = lan.gateway("outsider", 9);
         for (WarrenNode node : List.of(a, b)) {
-            // As on hosts with Docker or a loose configuration: forwarding for all, no filter of
-            // sources.
+            // As on Docker or permissive hosts: forwarding enabled, no reverse path filter.
             node.machine()
                     .sh(
                             "sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.rp_filter=0"
@@ -126,22 +125,22 @@ final class GuardedOverlayTest {
                         .formatted(prefix(nodeB), prefix(ca6)));
         long before = arrived();
         for (String target : List.of(CA, CB, ca6, cb6, nodeA, nodeB)) {
-            ping(outsider, SOON, target);
+            ping(outsider, SHORT_WAIT, target);
         }
-        // By a source route, which the container takes as well.
+        // With a source route, which the container also accepts.
         a.inContainer("ca", "sysctl", "-qw", "net.ipv4.conf.all.accept_source_route=1").orFail();
-        outsider.run("perl", "-MSocket", "-e", PING_BY_A).orFail();
+        outsider.run("perl", "-MSocket", "-e", SOURCE_ROUTED_PING).orFail();
         // With source addresses of the overlay network, which the other node would accept.
         outsider.sh("ip addr add %s dev lo; ip addr add %s dev lo".formatted(CZ, nodeA));
-        ping(outsider, SOON, "-I", CZ, CA);
-        ping(outsider, SOON, "-I", CZ, CB);
-        ping(outsider, SOON, "-I", nodeA, nodeB);
+        ping(outsider, SHORT_WAIT, "-I", CZ, CA);
+        ping(outsider, SHORT_WAIT, "-I", CZ, CB);
+        ping(outsider, SHORT_WAIT, "-I", nodeA, nodeB);
         assertEquals(before, arrived());
         outsider.sh("ip addr flush dev lo scope global");
     }
 
     @Test
-    void aMemberReachesNeitherTheLanNorBridgeContainersOfAnotherNodeByTheTunnel() {
+    void membersCannotReachANodesLanOrBridges() {
         long before = echoes(a, "lan");
         assertTrue(ping(a.machine(), "172.31.0.2"));
         assertEquals(before + 1, echoes(a, "lan"));
@@ -158,20 +157,20 @@ final class GuardedOverlayTest {
         b.awaitPing("cb", CA);
     }
 
-    /// The guard of their own node, which would stop them too, is gone.
+    /// Their own node's nftables ruleset, which would also stop them, is deleted.
     @Test
     void containersOfAHostileMemberReachNoNodeAddress() {
         b.stopAgent("KILL");
         b.machine().sh("nft delete table inet warren");
         long before = echoes(a, null);
-        b.inContainer("cb", "ping", "-c1", SOON, nodeA);
+        b.inContainer("cb", "ping", "-c1", SHORT_WAIT, nodeA);
         assertEquals(before, echoes(a, null));
         b.startAgent();
         b.awaitPing("cb", CA);
     }
 
     @Test
-    void containersReachOfANodeWhatItServesThem() {
+    void containersConnectOnlyToAllowedHostPorts() {
         String host =
                 a.machine()
                         .sh("ip -4 -o addr show dev wg0 | sed 's/.* inet //; s/[/ ].*//'")
@@ -205,7 +204,7 @@ final class GuardedOverlayTest {
     }
 
     @Test
-    void aContainerForgesNoAddress() {
+    void addressSpoofingIsBlocked() {
         a.machine().sh("sysctl -qw net.ipv4.conf.all.rp_filter=2");
         String host = global(a, "", "wg0 to " + prefix(ca6)); // the node's address in the overlay
         long before = arrived();
@@ -223,26 +222,26 @@ final class GuardedOverlayTest {
 
     private static void forge(String source, String target) {
         a.machine().sh("ip -n ca addr add %s dev eth0 nodad || true".formatted(source));
-        a.inContainer("ca", "ping", "-c1", SOON, "-I", source, target);
+        a.inContainer("ca", "ping", "-c1", SHORT_WAIT, "-I", source, target);
         if (!source.equals(ca6)) {
             a.machine().sh("ip -n ca addr del %s dev eth0".formatted(source));
         }
     }
 
-    /// A node that does not know this one yet would take it for its tunnel.
+    /// A node that does not know this one yet would mistake it for the tunnel.
     @Test
     void aContainerDoesNotSendFromTheTunnelsPort() {
         Capture seen = new Capture(lan, "udp and dst port 7");
-        a.inContainer("ca", "perl", "-MSocket", "-e", AS_THE_TUNNEL).orFail();
+        a.inContainer("ca", "perl", "-MSocket", "-e", SEND_FROM_TUNNEL_PORT).orFail();
         byte[] pcap = seen.stop(it -> it.length > 24);
-        // Behind the headers of the file, the packet, Ethernet and IPv4.
+        // After the pcap file, pcap record, Ethernet and IPv4 headers.
         int port = ByteBuffer.wrap(pcap).getShort(24 + 16 + 14 + 20) & 0xffff;
         assertTrue(port >= 32768 && port < 49152, () -> "" + port);
     }
 
     /// Rules like Docker's: published ports, and containers on their own bridges.
     @Test
-    void publishedPortsAndOtherContainersGoOnWorking() {
+    void bridgesAndPublishedPortsKeepWorking() {
         a.machine()
                 .sh(
                         """
@@ -296,13 +295,13 @@ final class GuardedOverlayTest {
         assertEquals(24, pcap.length, "the capture holds packets besides its header");
     }
 
-    /// Somebody's own route leads past the tunnel. The guard alone stops what follows it.
+    /// A foreign route bypasses the tunnel. Only the nftables ruleset stops its packets.
     @Test
     void nothingLeavesInClearByAnotherRoute() {
         Capture clear = new Capture(lan, "net 10.100.0.0/16");
         a.machine().sh("ip route add %s/32 via 10.9.0.9".formatted(CB));
-        a.inContainer("ca", "ping", "-c1", SOON, CB);
-        ping(a.machine(), SOON, CB);
+        a.inContainer("ca", "ping", "-c1", SHORT_WAIT, CB);
+        ping(a.machine(), SHORT_WAIT, CB);
         a.machine().sh("ip route del %s/32".formatted(CB));
         assertEquals(24, clear.stop(_ -> true).length, "the capture holds packets");
     }
@@ -323,7 +322,7 @@ final class GuardedOverlayTest {
                     a.machine()
                             .sh("ip -4 -brief address show wg0 | grep -o '10[.]100[.0-9]*'")
                             .strip();
-            a.machine().run("ping", "-c1", SOON, "-I", own, "10.9.0.9");
+            a.machine().run("ping", "-c1", SHORT_WAIT, "-I", own, "10.9.0.9");
         } finally {
             a.machine().sh("nft delete table ip untracked");
         }
@@ -338,12 +337,12 @@ final class GuardedOverlayTest {
     @Test
     void aFlushedRulesetIsRestoredBeforeThePeriodicPass() {
         for (int i = 0; i < 3; i++) {
-            Duration took = Duration.ofNanos(nanosUntilMended());
+            Duration took = Duration.ofNanos(nanosUntilRepaired());
             assertTrue(took.toSeconds() < 20, took::toString);
         }
     }
 
-    private static long nanosUntilMended() {
+    private static long nanosUntilRepaired() {
         a.machine().sh("nft flush ruleset");
         long flushed = System.nanoTime();
         Await.until(
@@ -354,7 +353,7 @@ final class GuardedOverlayTest {
     }
 
     @Test
-    void withoutAGuardNothingIsForwardedAndTheStatusSaysWhatToDo() {
+    void missingNftRulesetBlocksForwardingAndIsReported() {
         a.machine().sh("cp " + NFT + " /run/warren/nft; " + HIDE_NFT);
         a.machine().sh("/run/warren/nft flush ruleset");
         a.awaitProblem("install nftables");

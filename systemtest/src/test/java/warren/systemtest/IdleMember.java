@@ -21,13 +21,13 @@ import warren.lab.Lan;
 import warren.lab.WarrenNode;
 import warren.net.PublicKey;
 
-/// `./dev bench member`: what an agent costs that knows a thousand members and has nothing to do.
-/// All others are invented, and none answers: a tunnel has them as peers all the same.
+/// `./dev bench member`: the cost of an idle agent that knows a thousand members. The others are
+/// fake and never respond, but the tunnel still has them as peers.
 @Tag("root")
 final class IdleMember {
     private static final int MEMBERS = Integer.getInteger("warren.members", 1000);
 
-    /// The first of them show the start.
+    /// The first minutes include start-up.
     private static final int MINUTES = 5;
 
     @Test

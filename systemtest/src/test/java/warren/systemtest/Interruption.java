@@ -9,8 +9,8 @@ import warren.lab.Await;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
-/// How long a container `ca` on one node gets no answer from `cb` on another while something
-/// happens to the path between them.
+/// Measures the outage between containers `ca` and `cb` on two nodes while the path between them is
+/// disrupted.
 final class Interruption {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";

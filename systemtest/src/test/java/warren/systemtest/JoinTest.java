@@ -26,7 +26,7 @@ import warren.lab.Machine;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
-/// Who may join and who may not. A stranger on the underlay can change nothing.
+/// Join authentication. An unauthenticated host on the underlay can change nothing.
 ///
 /// All steps use the same two machines, in order: b is refused at first, then joins, and stays.
 @Tag("root")
@@ -35,21 +35,21 @@ final class JoinTest {
     @AutoClose private static Lan lan;
     private static WarrenNode a;
     private static WarrenNode b;
-    private static Machine stranger;
+    private static Machine outsider;
     private static String token;
 
     @BeforeAll
-    static void plugTwoNodes() {
+    static void createTwoNodes() {
         lan = new Lan();
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);
-        stranger = lan.machine("stranger", 9);
+        outsider = lan.machine("stranger", 9);
         a.init();
         b.startAgent();
         token = a.warren("token").orFail().out().strip();
     }
 
-    private static void assertBIsNoMember() {
+    private static void assertBIsNotAMember() {
         assertEquals(Status.State.UNINITIALISED, b.ask(ControlClient::status).state());
         assertEquals(List.of(), a.ask(ControlClient::peers));
         assertFalse(a.log().contains("node joined"), a::log);
@@ -67,13 +67,13 @@ final class JoinTest {
         assertEquals(1, refused.err().lines().count(), refused::toString);
         assertTrue(refused.err().contains("secret"), refused::toString);
         assertEquals("", refused.out());
-        assertBIsNoMember();
+        assertBIsNotAMember();
         assertFalse(b.log().contains(a.json("status").at("/node/id").asString()), b::log);
     }
 
     @Test
     @Order(1)
-    void aNodeWhoseRoutesOverlapTheNetworkIsRefusedBeforeTheClusterKnowsIt() {
+    void overlappingRoutesAreRefusedBeforeAdmission() {
         b.machine()
                 .sh("ip rule add pref 900 lookup 77; ip route add 10.100.7.0/24 dev eth0 table 77");
         var refused = b.warrenReading(token, "join", "-");
@@ -85,7 +85,7 @@ final class JoinTest {
                 refused.err()
                         .contains("overlaps this host's route 10.100.7.0/24 dev eth0 table 77"),
                 refused::toString);
-        assertBIsNoMember();
+        assertBIsNotAMember();
     }
 
     @Test
@@ -97,7 +97,7 @@ final class JoinTest {
         assertEquals(1, refused.exit(), refused::toString);
         assertEquals(1, refused.err().lines().count(), refused::toString);
         assertFalse(refused.err().contains(damaged), "an error repeats the token");
-        assertBIsNoMember();
+        assertBIsNotAMember();
     }
 
     @Test
@@ -106,12 +106,12 @@ final class JoinTest {
         var refused = b.warren("join", token);
         assertEquals(2, refused.exit(), refused::toString);
         assertFalse(refused.err().contains(token), "an error repeats the token");
-        assertBIsNoMember();
+        assertBIsNotAMember();
     }
 
     @Test
     @Order(2)
-    void aReplayedJoinAchievesNothing() throws IOException {
+    void replayedJoinHasNoEffect() throws IOException {
         Capture capture = new Capture(lan, "tcp dst port 51821");
         b.warrenReading(token, "join", "-", "--name", "b").orFail();
         a.awaitAlivePeers(1);
@@ -120,7 +120,7 @@ final class JoinTest {
         assertTrue(sent.length > 100, "hardly a join: " + sent.length + " bytes");
         String before = namesAndKeys(a);
 
-        byte[] answer = exchange(stranger, sent);
+        byte[] answer = exchange(outsider, sent);
         assertTrue(answer.length < 200, "a replay was answered with " + answer.length + " B");
         assertEquals(before, namesAndKeys(a));
         assertFalse(a.log().contains("Exception"), a::log);
@@ -138,11 +138,11 @@ final class JoinTest {
         for (int i = 0; i < 20; i++) {
             byte[] noise = new byte[1 << random.nextInt(4, 17)];
             random.nextBytes(noise);
-            exchange(stranger, noise);
+            exchange(outsider, noise);
         }
         Files.write(
-                stranger.file("/run/datagrams"), HostileDatagrams.lengthPrefixed(random, 20_000));
-        stranger.run(
+                outsider.file("/run/datagrams"), HostileDatagrams.lengthPrefixed(random, 20_000));
+        outsider.run(
                         System.getProperty("java.home") + "/bin/java",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -166,7 +166,7 @@ final class JoinTest {
         return text.toString();
     }
 
-    /// Sends `bytes` to a's join port, and reads the answer until the end or for two seconds.
+    /// Sends `bytes` to a's join port, and reads the response until EOF or for two seconds.
     private static byte[] exchange(Machine from, byte[] bytes) throws IOException {
         Path answer = from.file("/run/answer");
         Files.write(from.file("/run/request"), bytes);

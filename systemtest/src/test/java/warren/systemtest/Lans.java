@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.lab.Lan;
 
-/// LANs that end together.
+/// LANs that are closed together.
 final class Lans implements AutoCloseable {
     private final List<Lan> all = new ArrayList<>();
 

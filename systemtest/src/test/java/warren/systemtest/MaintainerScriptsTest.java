@@ -50,7 +50,7 @@ final class MaintainerScriptsTest {
             """
                     .formatted(UNIT);
 
-    /// Those of nerdctl, which uses only the first that exists.
+    /// The directories that nerdctl searches; it uses only the first that exists.
     private static final String PLUGIN_DIRECTORIES =
             "/opt/cni/bin /usr/local/libexec/cni /usr/local/lib/cni /usr/libexec/cni /usr/lib/cni";
 

@@ -18,10 +18,10 @@ import warren.control.PeerStatus;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
-/// A larger cluster: it is formed, one node is killed, the network is cut in halves and healed, and
-/// all nodes are killed and started again. Nobody configures any node. There are six nodes by
-/// default; the property `warren.nodes` sets another number, as `./dev test --all` and `./dev bench
-/// nodes` do. The test prints how long each step took and what a node costs.
+/// A larger cluster: it is formed, one node is killed, the network is partitioned and healed, and
+/// all nodes are killed and restarted. No node is configured manually. There are six nodes by
+/// default; the property `warren.nodes` sets another number, as `./dev test --all` and
+/// `./dev bench nodes` do. The test prints how long each step took and what a node costs.
 ///
 /// All steps use one cluster, in order, so each also tests that the cluster survived the step
 /// before.
@@ -31,9 +31,10 @@ import warren.lab.WarrenNode;
 final class ManyNodesTest {
     private static final int COUNT = Integer.getInteger("warren.nodes", 6);
 
-    /// The minimum time for which the halves stay separated. By default, just until each half
-    /// considers the other dead.
-    private static final Duration CUT = Duration.ofSeconds(Integer.getInteger("warren.cut", 0));
+    /// The minimum duration of the partition. By default, just until each side considers the other
+    /// dead.
+    private static final Duration PARTITION =
+            Duration.ofSeconds(Integer.getInteger("warren.cut", 0));
 
     /// How long to observe the idle cluster, minutes after it was formed. By default not at all.
     private static final Duration WATCH = Duration.ofSeconds(Integer.getInteger("warren.watch", 0));
@@ -48,12 +49,12 @@ final class ManyNodesTest {
     private static NodeGroup group;
 
     @BeforeAll
-    static void plugAll() {
+    static void createNodes() {
         group = new NodeGroup(COUNT);
     }
 
     @AfterAll
-    static void takeDown() {
+    static void tearDown() {
         if (group != null) {
             group.close();
         }
@@ -62,7 +63,7 @@ final class ManyNodesTest {
 
     @Test
     @Order(1)
-    void allSeeAllAfterTheLastJoin() {
+    void convergesAfterTheLastJoin() {
         long start = System.nanoTime();
         group.form();
         TABLE.took("init and joins", Duration.ofNanos(System.nanoTime() - start));
@@ -75,7 +76,7 @@ final class ManyNodesTest {
     @Order(2)
     void aRotationRightAfterAJoinReachesAllNodesAndLosesNoPing() {
         SteadyPing ping = new SteadyPing(group.nodes().getFirst(), "c", group.containerOf(1));
-        group.joinAnew(COUNT - 1);
+        group.rejoin(COUNT - 1);
         group.nodes().get(COUNT / 3).warren("secret", "rotate", "--timeout", "0").orFail();
         TABLE.took("a secret drawn right after a join is everywhere", group.awaitSecret(2));
         assertEquals(List.of(), ping.unanswered());
@@ -110,11 +111,11 @@ final class ManyNodesTest {
 
     @Test
     @Order(4)
-    void halvesThatWereCutOffHeal() throws InterruptedException {
+    void partitionHeals() throws InterruptedException {
         List<Integer> left = ALL.subList(0, COUNT / 2);
         List<Integer> right = ALL.subList(COUNT / 2, COUNT);
         long start = System.nanoTime();
-        group.cutHalves();
+        group.partition();
         group.awaitViews(
                 "each half buries the other",
                 ALL,
@@ -132,9 +133,9 @@ final class ManyNodesTest {
         group.awaitPings(left, left);
         group.awaitPings(right, right);
         long cutNanos = System.nanoTime() - start;
-        Thread.sleep(Duration.ofNanos(Math.max(0, CUT.toNanos() - cutNanos)));
+        Thread.sleep(Duration.ofNanos(Math.max(0, PARTITION.toNanos() - cutNanos)));
 
-        group.healHalves();
+        group.healPartition();
         TABLE.took("healed halves see all", group.awaitAllSeeAll());
         group.awaitPings(ALL, ALL);
     }
@@ -147,7 +148,7 @@ final class ManyNodesTest {
 
     @Test
     @Order(6)
-    void allKilledAndStartedTogetherComeBack() {
+    void recoversAfterAllNodesAreKilled() {
         ALL.forEach(group::kill);
         long start = System.nanoTime();
         group.start(group.nodes());
@@ -161,7 +162,7 @@ final class ManyNodesTest {
 
     @Test
     @Order(7)
-    void noLogHoldsAnException() {
+    void logsHaveNoException() {
         for (WarrenNode node : group.nodes()) {
             assertFalse(node.log().contains("Exception"), node::log);
         }

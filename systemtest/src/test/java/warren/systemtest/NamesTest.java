@@ -25,7 +25,7 @@ import warren.lab.Machine;
 import warren.lab.WarrenNode;
 import warren.linux.namespace.NetworkNamespace;
 
-/// Containers ask for names as programs do, by glibc.
+/// Containers resolve names through glibc, as programs do.
 ///
 ///     web 10.100.0.2 ── a 10.9.0.1 ─┐
 ///     db  10.100.0.3 ── b 10.9.0.2 ─┤
@@ -91,7 +91,7 @@ final class NamesTest {
         assertNotEquals(0, lookUp("nobody.warren.internal").exit());
     }
 
-    /// The node's own in the overlay network.
+    /// The node's own overlay address.
     private static String hostAddress(WarrenNode node) {
         return node.machine()
                 .sh("ip -4 -o addr show dev wg0")
@@ -103,9 +103,9 @@ final class NamesTest {
         return line.strip().replaceFirst(".* ", "");
     }
 
-    /// Podman names the host's resolver too, and musl takes whichever answers first.
+    /// Podman also lists the host's resolver, and musl uses whichever answers first.
     @Test
-    void aContainerThatAsksTheHostsResolverGetsTheSame() {
+    void hostResolverReturnsSameAnswer() {
         b.machine().sh("cp /etc/resolv.conf /etc/netns/db/resolv.conf");
         awaitAddress("web.warren.internal", "10.100.0.2");
         b.machine()
@@ -115,7 +115,7 @@ final class NamesTest {
     }
 
     @Test
-    void aContainersNameGoesWithIt() {
+    void detachingRemovesName() {
         a.container("late", "10.100.0.9");
         awaitAddress("late", "10.100.0.9");
         a.warren("detach", "late").orFail();
@@ -123,7 +123,7 @@ final class NamesTest {
     }
 
     @Test
-    void everythingElseIsAskedOfTheHostsResolver() {
+    void otherNamesGoToTheHostResolver() {
         awaitAddress("example.com", OutsideResolver.ANSWER);
     }
 
@@ -178,7 +178,7 @@ final class NamesTest {
                     udp dport 53 | nft flush ruleset; getent hosts db | port 53 to 169.254.1.1
                     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } | ip -6 neigh flush all; ping -c1 fe80::1%eth0 | allow ICMPv6
                     """)
-    void aFirewallThatDropsQuestionsIsNamed(String dropped, String question, String advice) {
+    void aFirewallBlockingDnsIsNamed(String dropped, String question, String advice) {
         a.machine()
                 .sh(
                         "nft add table inet other; nft 'add chain inet other inbound"
@@ -196,7 +196,7 @@ final class NamesTest {
 
     /// The gateway's address is on the host, and a neighbour may send to any address.
     @Test
-    void nobodyElseIsAnswered() throws IOException {
+    void queriesFromTheLanAreDropped() throws IOException {
         awaitAddress("web", "10.100.0.2");
         outsider.sh("ip route replace 169.254.1.1 via 10.9.0.2");
         try (NetworkNamespace network = NetworkNamespace.open(outsider.network());

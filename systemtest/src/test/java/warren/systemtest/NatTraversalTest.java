@@ -18,8 +18,8 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// A cluster with a node behind each kind of NAT. Every node reaches every other, directly where
-/// the NATs let them. Prints how, and how long a new node takes.
+/// A cluster with a node behind each NAT type. Every node reaches every other, directly where the
+/// NATs allow it. Prints the paths, and how long a new node takes to connect.
 ///
 /// The property `warren.nats` is the number of nodes of each kind: 1 by default, 2 by `./dev test
 /// --all`, which also pairs each kind with itself. `warren.megabytes` is what each pair sends by
@@ -41,15 +41,15 @@ final class NatTraversalTest {
         ADDRESS_RESTRICTED,
         PORT_RESTRICTED,
 
-        /// On the same LAN as the one before. Both use one port, so their NAT gives this one
-        /// another port for each destination that both have.
+        /// On the same LAN as the previous kind. Both use the same port, so their NAT remaps this
+        /// one's port for each destination that they share.
         NEIGHBOUR,
 
-        /// Behind two NATs, one behind the other.
+        /// Behind two nested NATs.
         DOUBLE,
         SYMMETRIC;
 
-        /// Whether the NATs let packets through once both sides have sent some.
+        /// Whether hole punching works between the two kinds.
         boolean isDirectTo(Kind other) {
             return compareTo(PORT_RESTRICTED) < 0
                     || other.compareTo(PORT_RESTRICTED) < 0
@@ -61,18 +61,18 @@ final class NatTraversalTest {
         }
     }
 
-    private record Place(Kind kind, int site, WarrenNode node, String address) {}
+    private record Member(Kind kind, int site, WarrenNode node, String address) {}
 
     @AutoClose private final Lans lans = new Lans();
     private final Lan internet = lans.add(9);
-    private final List<Place> places = new ArrayList<>();
+    private final List<Member> members = new ArrayList<>();
     private int sites = 9;
 
     @Test
     void everyNodeReachesEveryOther() {
         WarrenNode hub = Dist.node(internet, "hub", 1);
         hub.init();
-        places.add(new Place(Kind.PUBLIC, 0, hub, address(hub)));
+        members.add(new Member(Kind.PUBLIC, 0, hub, address(hub)));
         serve(hub);
         for (int i = 1; i <= COUNT; i++) {
             join(Kind.FULL_CONE, behind(List.of("full" + i), Nat.FULL_CONE));
@@ -85,8 +85,8 @@ final class NatTraversalTest {
                     behind(List.of("double" + i), Nat.PORT_RESTRICTED, Nat.PORT_RESTRICTED));
             join(Kind.SYMMETRIC, behind(List.of("symmetric" + i), Nat.SYMMETRIC));
         }
-        for (Place from : places) {
-            for (Place to : places) {
+        for (Member from : members) {
+            for (Member to : members) {
                 if (!from.equals(to)) {
                     check(from, to);
                 }
@@ -94,7 +94,7 @@ final class NatTraversalTest {
         }
     }
 
-    /// Makes nodes on one LAN, and NATs between it and the internet, the innermost first.
+    /// Creates nodes on one LAN, and NATs between it and the internet, the innermost first.
     private List<WarrenNode> behind(List<String> names, Nat... nats) {
         Lan inside = lans.add(++sites);
         List<WarrenNode> nodes = new ArrayList<>();
@@ -121,18 +121,18 @@ final class NatTraversalTest {
 
     private void join(Kind kind, List<WarrenNode> nodes) {
         WarrenNode node = nodes.getFirst();
-        node.join(places.getFirst().node());
+        node.join(members.getFirst().node());
         long joined = System.nanoTime();
-        Place place = new Place(kind, sites, node, address(node));
-        for (Place other : places) {
-            await(place, other, "ping", "-c1", "-W1", other.address());
+        Member member = new Member(kind, sites, node, address(node));
+        for (Member other : members) {
+            await(member, other, "ping", "-c1", "-W1", other.address());
         }
         System.out.printf(
                 "%s reaches all %d others %d ms after it joined%n",
                 node.machine().name(),
-                places.size(),
+                members.size(),
                 NANOSECONDS.toMillis(System.nanoTime() - joined));
-        places.add(place);
+        members.add(member);
         serve(node);
     }
 
@@ -140,7 +140,7 @@ final class NatTraversalTest {
         node.machine().start(node.machine().file("/run/iperf"), "iperf3", "-s");
     }
 
-    private static void await(Place from, Place to, String... command) {
+    private static void await(Member from, Member to, String... command) {
         Await.until(
                 from.node().machine().name()
                         + " reaches "
@@ -152,11 +152,11 @@ final class NatTraversalTest {
                 () -> evidence(from) + evidence(to));
     }
 
-    private static String evidence(Place place) {
-        return place.node().warren("peers").out() + place.node().log();
+    private static String evidence(Member member) {
+        return member.node().warren("peers").out() + member.node().log();
     }
 
-    private static void check(Place from, Place to) {
+    private static void check(Member from, Member to) {
         await(from, to, "ping", "-c1", "-W1", to.address());
         await(from, to, "iperf3", "-c", to.address(), "-n", MEGABYTES + "M");
         boolean direct = from.site() == to.site() || from.kind().isDirectTo(to.kind());

@@ -11,8 +11,7 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// Two nodes, `a` and `b`, whose packets cannot reach each other, whatever their NATs let through.
-/// A third, `c`, forwards.
+/// Nodes `a` and `b` have no direct path, whatever their NATs admit. Node `c` relays.
 @Tag("root")
 final class NoCommonPathTest {
     @AutoClose private final Lans lans = new Lans();
@@ -29,7 +28,7 @@ final class NoCommonPathTest {
     }
 
     @Test
-    void aNodeWithIpv6AloneReachesOneWithIpv4Alone() {
+    void ipv6OnlyNodeReachesIpv4OnlyNode() {
         WarrenNode a = Dist.node(internet, "a", 1);
         WarrenNode b = Dist.node(internet, "b", 2);
         a.machine().sh("ip -4 address flush dev eth0");
@@ -37,13 +36,13 @@ final class NoCommonPathTest {
         assertRelayed(a, b);
     }
 
-    /// The NAT of their provider does not send back what one of its customers sends to another.
+    /// Their carrier-grade NAT does not support hairpinning.
     ///
     ///     a ─ NAT ─┬─ NAT ─ c
     ///     b ─ NAT ─┘
     @Test
     @Tag("long")
-    void homesBehindOneProvidersNatReachEachOther() {
+    void nodesBehindOneCarrierNatConnect() {
         Lan provider = lans.add(5);
         List<WarrenNode> nodes = new ArrayList<>();
         for (String name : List.of("a", "b")) {

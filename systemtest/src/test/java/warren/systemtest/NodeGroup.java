@@ -31,7 +31,7 @@ import warren.lab.WarrenNode;
 /// numbered from 0; node `i` is host `i + 1` of the [Lan].
 final class NodeGroup implements AutoCloseable {
     /// How many JVMs start at the same time. More would only slow each other down on a few cores.
-    private static final int AT_ONCE = 2;
+    private static final int MAX_CONCURRENT = 2;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -87,7 +87,7 @@ final class NodeGroup implements AutoCloseable {
 
     /// Makes a node leave, and join again as a new node through the first. Its container is not
     /// attached again.
-    void joinAnew(int node) {
+    void rejoin(int node) {
         WarrenNode joiner = nodes.get(node);
         JoinRequest again = new JoinRequest(token(), joiner.machine().name(), List.of());
         joiner.ask(agent -> agent.leave(new LeaveRequest(true)));
@@ -179,8 +179,8 @@ final class NodeGroup implements AutoCloseable {
         }
     }
 
-    /// Separates the halves: the first half drops all underlay traffic from and to the second.
-    void cutHalves() {
+    /// Partitions the cluster: the first half drops all underlay traffic from and to the second.
+    void partition() {
         int half = size() / 2;
         String rules =
                 """
@@ -199,7 +199,7 @@ final class NodeGroup implements AutoCloseable {
         nodes.subList(0, half).forEach(node -> node.machine().sh(rules));
     }
 
-    void healHalves() {
+    void healPartition() {
         nodes.subList(0, size() / 2)
                 .forEach(node -> node.machine().sh("nft delete table inet cut"));
     }
@@ -276,7 +276,7 @@ final class NodeGroup implements AutoCloseable {
     }
 
     private static <T> void forEach(Collection<T> all, Consumer<T> action) {
-        try (ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE)) {
+        try (ExecutorService workers = Executors.newFixedThreadPool(MAX_CONCURRENT)) {
             List<Future<?>> running = new ArrayList<>();
             all.forEach(each -> running.add(workers.submit(() -> action.accept(each))));
             for (Future<?> each : running) {

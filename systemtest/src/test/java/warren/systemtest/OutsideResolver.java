@@ -12,8 +12,8 @@ import java.util.Arrays;
 import warren.lab.Machine;
 import warren.linux.namespace.NetworkNamespace;
 
-/// The only resolver that a lab's hosts have. By TCP it gives every name the address 192.0.2.7, and
-/// none of another family. By UDP it says that the answer is too long, so that both are needed.
+/// The only resolver of a lab's hosts. Over TCP it answers every name with 192.0.2.7 and no IPv6
+/// address. Over UDP it sets the truncation flag, so that both transports are needed.
 final class OutsideResolver implements AutoCloseable {
     static final String ANSWER = "192.0.2.7";
 
@@ -39,8 +39,8 @@ final class OutsideResolver implements AutoCloseable {
                 DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
                 datagrams.receive(packet);
                 byte[] answer = Arrays.copyOf(buffer, packet.getLength());
-                answer[2] |= (byte) 0x82; // an answer, truncated,
-                answer[3] |= (byte) 0x80; // of one who recurses: glibc leaves others
+                answer[2] |= (byte) 0x82; // QR and TC
+                answer[3] |= (byte) 0x80; // RA, or glibc skips this server
                 datagrams.send(
                         new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
             } catch (IOException _) {
@@ -58,7 +58,7 @@ final class OutsideResolver implements AutoCloseable {
                 socket.getOutputStream()
                         .write(message.putShort((short) answer.length).put(answer).array());
             } catch (IOException _) {
-                // Closed, or the other side has gone.
+                // Closed, or the client has disconnected.
             }
         }
     }

@@ -12,14 +12,14 @@ import warren.lab.Router;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
-/// Three nodes behind a router. It forwards only smaller packets to one of them while containers
-/// exchange data, first with ICMP errors and then without.
+/// Three nodes behind a router. It lowers the path MTU to one of them while containers exchange
+/// data, first with ICMP errors and then without.
 @Tag("root")
 class PathMtuTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
 
-    /// Prints the sizes of pings that get no answer, also as fragments.
+    /// Prints the ping sizes that get no reply, including fragmented ones.
     private static final String EVERY_SIZE =
             """
             for to in "$@"; do
@@ -35,17 +35,17 @@ class PathMtuTest {
     private String cb6;
 
     @Test
-    void aStreamAndPacketsOfEverySizeGetThroughWhateverThePathTakes() {
-        goesOnWhateverThePathTakes(false);
+    void trafficSurvivesMtuChanges() {
+        assertSurvivesMtuChanges(false);
     }
 
     @Test
     @Tag("long")
-    void likewiseOverIpv6() {
-        goesOnWhateverThePathTakes(true);
+    void trafficSurvivesMtuChangesOverIpv6() {
+        assertSurvivesMtuChanges(true);
     }
 
-    private void goesOnWhateverThePathTakes(boolean ipv6) {
+    private void assertSurvivesMtuChanges(boolean ipv6) {
         try (Router router = new Router(ipv6)) {
             a = new WarrenNode(router.machine("a"), Dist.launcher());
             b = new WarrenNode(router.machine("b"), Dist.launcher());
@@ -62,15 +62,15 @@ class PathMtuTest {
             a.awaitPing("ca", CB);
             Running stream = startStream();
 
-            goesOn(8920);
+            assertTrafficContinues(8920);
             router.narrow(b.machine(), 1400);
-            goesOn(1312);
+            assertTrafficContinues(1312);
             router.fallSilent();
             router.narrow(b.machine(), 1500);
-            a.machine().sh("ip link set eth0 mtu 8000"); // has it measure anew
-            goesOn(1408);
+            a.machine().sh("ip link set eth0 mtu 8000"); // triggers path MTU discovery
+            assertTrafficContinues(1408);
             router.narrow(b.machine(), 1280);
-            goesOn(1200);
+            assertTrafficContinues(1200);
             assertTrue(stream.isAlive(), stream.output());
             a.await(
                     "the way to c is as wide as ever",
@@ -89,8 +89,8 @@ class PathMtuTest {
         return a.machine().start(a.machine().file("/run/iperf"), client.split(" "));
     }
 
-    /// Awaits the MTU of packets to b, and checks that all traffic continues.
-    private void goesOn(int mtu) {
+    /// Waits for this path MTU to b, and checks that all traffic continues.
+    private void assertTrafficContinues(int mtu) {
         a.await(
                 "packets to b have at most " + mtu,
                 agent ->

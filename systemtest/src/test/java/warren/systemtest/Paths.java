@@ -8,7 +8,7 @@ import warren.control.ControlClient;
 import warren.control.PeerStatus;
 import warren.lab.WarrenNode;
 
-/// The ways to peers, as `warren peers` names them.
+/// The paths to peers, as `warren peers` names them.
 final class Paths {
     private Paths() {}
 

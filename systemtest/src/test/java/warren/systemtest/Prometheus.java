@@ -9,7 +9,7 @@ import warren.lab.Fixtures;
 import warren.lab.Machine;
 import warren.lab.Running;
 
-/// Debian's Prometheus on a lab machine. It ends with the machine.
+/// Debian's Prometheus on a lab machine. It stops with the machine.
 final class Prometheus {
     private static final String ADDRESS = "127.0.0.1:9090";
 

@@ -10,9 +10,9 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// Two nodes with the same private address that reach each other directly through their NATs, and
-/// what happens when one of these starts anew. They take what arrives unasked for conversations of
-/// their own, as many routers do. `PathChangesTest` has the same on virtual time.
+/// Hole punching between two nodes with the same private address, and recovery after a NAT
+/// restarts. Like many routers, the NATs create conntrack entries for unsolicited packets.
+/// `PathChangesTest` covers the same in virtual time.
 ///
 ///     ca ── a 10.1.0.2 ─ NAT 10.9.0.11 ─┬─ c 10.9.0.3
 ///     cb ── b 10.1.0.2 ─ NAT 10.9.0.12 ─┘
@@ -29,7 +29,7 @@ final class PunchedPathTest {
     @BeforeAll
     static void twoContainersBehindNats() {
         internet = new Lan();
-        // As far apart as if there were more routers between them.
+        // Drop low-TTL packets, as if there were more routers between the NATs.
         internet.bridge()
                 .sh(
                         "nft 'table bridge far { chain far {"
@@ -50,7 +50,7 @@ final class PunchedPathTest {
     }
 
     @Test
-    void aNatThatStartsAnewWithOtherPortsIsCrossedAgain() {
+    void recoversAfterNatRestartWithNewPorts() {
         Interruption.assertRecovers(
                 a,
                 b,

@@ -11,8 +11,8 @@ import warren.lab.Docker;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// All machines lose power at once, and Docker starts its containers again. Each has an address of
-/// its own choice, which nobody has released.
+/// All machines lose power at once, and Docker restarts its containers. Each has a static address
+/// that was never released.
 @Tag("root")
 @Tag("long")
 final class RebootTest {
@@ -59,9 +59,9 @@ final class RebootTest {
         }
     }
 
-    /// The order in which the systemd unit has them start.
+    /// The start order that the systemd unit sets.
     @Test
-    void containersAreThereAgainWhereTheAgentStartsBeforeDocker() {
+    void containersRecoverIfAgentStartsFirst() {
         a.startAgent();
         onA.start();
         b.startAgent();
@@ -69,9 +69,9 @@ final class RebootTest {
         awaitBoth();
     }
 
-    /// Docker gives the containers up after half a minute, and the agent starts them.
+    /// Docker gives up on the containers after half a minute, and the agent starts them.
     @Test
-    void containersAreThereAgainWhereDockerStartsWithoutTheAgent() {
+    void containersRecoverIfDockerStartsFirst() {
         onA.start();
         a.startAgent();
         b.startAgent();

@@ -37,7 +37,7 @@ final class RecoveryTest {
     private static WarrenNode c;
 
     @BeforeAll
-    static void plugThreeNodes() {
+    static void createThreeNodes() {
         lan = new Lan();
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);
@@ -133,10 +133,10 @@ final class RecoveryTest {
         copy.machine().close();
     }
 
-    /// Both have moved, so neither finds the other but by the name.
+    /// Both have moved, so they can find each other only by name.
     @Test
     @Order(5)
-    void aNodeAloneResolvesItsSeedsNameAgain() {
+    void nodeWithoutPeersResolvesItsSeedAgain() {
         hosts("10.9.0.1 " + SEED);
         stop(a, b, c);
         readdress(a, 1, 11);

@@ -18,9 +18,9 @@ import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// Two containers between whose nodes no NAT lets anything through, and what happens to their
-/// traffic when something on the way fails. Both nodes have the same private address, and their
-/// NATs forget within ten seconds.
+/// Two containers whose nodes cannot punch through their NATs, and what happens to their traffic
+/// when part of the path fails. Both nodes have the same private address, and their NAT mappings
+/// expire within ten seconds.
 ///
 ///     ca 10.100.0.2 ── a 10.1.0.2 ─ NAT 10.9.0.11 ─┬─ c 10.9.0.3
 ///     cb 10.100.0.3 ── b 10.1.0.2 ─ NAT 10.9.0.12 ─┴─ d 10.9.0.4
@@ -64,7 +64,7 @@ final class RelayedPathTest {
         }
     }
 
-    /// The node that forwards now.
+    /// The current relay.
     private static WarrenNode relay() {
         String path = Paths.await(a, "b", "relayed", it -> it.startsWith("relayed by "));
         return path.endsWith("c") ? c : d;
@@ -76,7 +76,7 @@ final class RelayedPathTest {
 
     @Test
     @Order(1) // before any fault
-    void doctorSaysWhoForwards() {
+    void doctorNamesRelay() {
         relay();
         String doctor = a.warren("doctor").out();
         assertTrue(doctor.contains("peers see this node at 10.9.0.11:"), doctor);
@@ -86,7 +86,7 @@ final class RelayedPathTest {
     }
 
     @Test
-    void aKilledRelayIsStartedAgainAndKnowsAllSessions() {
+    void killedRelayRecoversAllSessions() {
         WarrenNode relay = relay();
         assertRecovers(
                 "relay restarted",
@@ -99,7 +99,7 @@ final class RelayedPathTest {
     }
 
     @Test
-    void anotherRelayTakesOverFromOneThatIsGone() {
+    void secondRelayReplacesADeadOne() {
         WarrenNode relay = relay();
         int host = relay == c ? 3 : 4;
         try {
@@ -110,7 +110,7 @@ final class RelayedPathTest {
     }
 
     @Test
-    void aNatThatStartsAnewIsCrossedAgain() {
+    void recoversAfterNatReset() {
         relay();
         assertRecovers(
                 "NAT started anew", 6, () -> router.sh("ip link set wan down; ip link set wan up"));
@@ -133,7 +133,7 @@ final class RelayedPathTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void anEvictedNodeIsForwardedNoMore() {
+    void anEvictedNodeCannotUseTheRelay() {
         WarrenNode relay = relay();
         String key = b.json("status").at("/node/publicKey").asString();
         String members = "cat /run/warren/relay/members";

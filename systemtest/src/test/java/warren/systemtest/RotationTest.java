@@ -28,7 +28,7 @@ final class RotationTest {
     private static String firstToken;
 
     @BeforeAll
-    static void plugNodes() {
+    static void createNodes() {
         lan = new Lan();
         for (String name : List.of("ra", "rb", "rc", "rd")) {
             NODES.add(Dist.node(lan, name, NODES.size() + 1));
@@ -97,7 +97,7 @@ final class RotationTest {
 
     @Test
     @Order(5)
-    void anEvictedNodeCannotComeBack() {
+    void evictedNodeCannotRejoin() {
         String token = d().warren("token").orFail().out();
         d().container("cd", "10.100.0.5");
         a().awaitPing("ca", "10.100.0.5");
@@ -146,7 +146,7 @@ final class RotationTest {
 
     @Test
     @Order(7)
-    void noLogHoldsAnExceptionOrASecret() {
+    void logsHaveNoExceptionOrSecret() {
         String token = a().warren("token").orFail().out().strip();
         for (WarrenNode node : NODES) {
             assertFalse(node.log().contains("Exception"), node::log);

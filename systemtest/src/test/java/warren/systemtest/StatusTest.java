@@ -17,8 +17,8 @@ import warren.lab.Lan;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
-/// `warren status` reports each problem, and no longer does once it is fixed. All steps use one
-/// cluster, in order: each leaves it whole.
+/// `warren status` reports each problem until it is fixed. All steps use one cluster, in order:
+/// each leaves it healthy.
 @Tag("root")
 @Scenario
 final class StatusTest {
@@ -30,7 +30,7 @@ final class StatusTest {
     private static WarrenNode c;
 
     @BeforeAll
-    static void plugThreeMachines() {
+    static void createThreeMachines() {
         lan = new Lan();
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);

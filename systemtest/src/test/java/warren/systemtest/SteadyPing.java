@@ -19,7 +19,7 @@ final class SteadyPing {
 
     private final Running ping;
 
-    /// Starts pinging. Returns after some answers.
+    /// Starts pinging. Returns after a few replies.
     SteadyPing(WarrenNode from, String container, String address) {
         Machine machine = from.machine();
         ping =
@@ -36,10 +36,10 @@ final class SteadyPing {
         Await.until("pings are answered", TIMEOUT, () -> answered().size() >= enough, ping::output);
     }
 
-    /// Stops after some more answers.
+    /// Stops after a few more replies.
     ///
     /// @return the numbers of the unanswered pings, up to the last answered one; later pings may
-    ///     still have been on their way
+    ///     still have been in flight
     List<Integer> unanswered() {
         awaitMore();
         ping.signal("INT");

@@ -21,7 +21,7 @@ import warren.lab.Machine;
 import warren.lab.WarrenNode;
 import warren.net.IpAddress;
 
-/// A LAN that two of three nodes trust: what goes over it in clear, and what never does.
+/// A LAN that two of three nodes trust: which traffic crosses it unencrypted, and which never does.
 ///
 ///     ca 10.100.0.2 ── a 10.9.0.1 ─┐ trusts it by `warren trust`
 ///     cb 10.100.0.3 ── b 10.9.0.2 ─┤ trusts it by its configuration
@@ -34,7 +34,7 @@ final class VxlanTest {
     private static final String CB = "10.100.0.3";
     private static final String CC = "10.100.0.4";
 
-    /// Pings are told by what they carry: it can be read where they are not encrypted.
+    /// Pings are identified by their payload, which is readable if unencrypted.
     private static final String TO_B = "to-b-in-clear";
 
     private static final String TO_C = "to-c-in-clear";
@@ -45,14 +45,14 @@ final class VxlanTest {
     private static final String ARRIVED =
             "ip netns exec ca nstat -asz IcmpInEchos | awk '/Echos/ {print $2}'";
 
-    /// Packets that begin with VXLAN's flags. Nodes also ask each other at its port.
+    /// Packets that begin with VXLAN's flags. Nodes also send probes to this port.
     private static final String VXLAN = "udp port 4789 and udp[8] = 8";
 
-    /// An empty capture is its header.
-    private static final int NOTHING = 24;
+    /// An empty capture has only its header.
+    private static final int EMPTY_CAPTURE = 24;
 
-    /// Says that only 600 bytes get through to b (RFC 792, and RFC 1191 section 4). Quotes a VXLAN
-    /// packet of a.
+    /// Reports a path MTU of 600 to b (RFC 792, and RFC 1191 section 4). Quotes a VXLAN packet from
+    /// a.
     private static final String FRAGMENTATION_NEEDED =
             """
             $quoted = pack("C2n3C2n a4 a4 n4 N2", 69, 0, 1400, 1, 0, 64, 17, 0,
@@ -90,7 +90,7 @@ final class VxlanTest {
         a.init();
         b.join(a);
         c.join(a);
-        // VXLAN is to be used also where WireGuard has found the peer elsewhere, here by IPv6.
+        // VXLAN must be used even if WireGuard has another endpoint for the peer, here IPv6.
         String key = b.json("status").at("/node/publicKey").asString();
         a.machine().sh("wg set wg0 peer " + key + " endpoint [fd09::2]:51820");
         a.container("ca", CA);
@@ -100,7 +100,8 @@ final class VxlanTest {
         a.awaitPing("ca", CC);
         Capture capture = new Capture(lan, VXLAN);
         a.awaitPing("ca", CB);
-        assertEquals(NOTHING, capture.stop(_ -> true).length, "one node alone trusts the LAN");
+        assertEquals(
+                EMPTY_CAPTURE, capture.stop(_ -> true).length, "one node alone trusts the LAN");
         trust();
     }
 
@@ -144,12 +145,12 @@ final class VxlanTest {
     }
 
     @Test
-    void removedNeighboursAreSetAgain() {
+    void removedNeighbourEntriesAreRecreated() {
         String neighbours = "ip -6 neigh show dev wrvx nud permanent";
         String before = a.machine().sh(neighbours);
         assertFalse(before.isEmpty());
         a.machine().sh("ip -6 neigh flush dev wrvx nud permanent");
-        Await.until( // sooner than a pass that comes by itself
+        Await.until( // sooner than the periodic pass
                 "the neighbours are back",
                 Duration.ofSeconds(10),
                 () -> a.machine().sh(neighbours).equals(before));
@@ -191,9 +192,9 @@ final class VxlanTest {
         a.awaitPing("ca", CB);
     }
 
-    /// It accepts what is new, and no datagram that connection tracking does not know.
+    /// The firewall accepts new flows, but no untracked datagrams.
     @Test
-    void aFirewallThatFollowsConnectionsLetsItPass() {
+    void passesAStatefulFirewall() {
         String firewall =
                 """
                 table inet fw {
@@ -224,7 +225,7 @@ final class VxlanTest {
     }
 
     @Test
-    void whoTrustsTheLanNoMoreSendsAndTakesNothingInClearFromThenOn() {
+    void revokingTrustStopsCleartext() {
         SteadyPing ping = new SteadyPing(a, "ca", CB);
         a.warren("trust", LAN, "--remove").orFail();
         Capture sent = new Capture(lan, VXLAN + " and src host 10.9.0.1");
@@ -233,8 +234,8 @@ final class VxlanTest {
         a.awaitPing("ca", CB);
         int lost = ping.unanswered().size();
         assertTrue(lost < 100, lost + " pings without an answer, 50 ms each");
-        assertEquals(NOTHING, sent.stop(_ -> true).length);
-        assertEquals(NOTHING, any.stop(_ -> true).length);
+        assertEquals(EMPTY_CAPTURE, sent.stop(_ -> true).length);
+        assertEquals(EMPTY_CAPTURE, any.stop(_ -> true).length);
         assertFalse(a.machine().succeeds("ip", "link", "show", "wrvx"));
 
         SteadyPing back = new SteadyPing(a, "ca", CB);
@@ -242,9 +243,9 @@ final class VxlanTest {
         assertEquals(List.of(), back.unanswered(), "pings lost on the way back to VXLAN");
     }
 
-    /// As the container of b, by a device with the cluster's number, towards a's.
+    /// Spoofs b's container towards a's, from a device with the cluster's VNI.
     @Test
-    void aStrangersPacketsAreDroppedAndOtherNetworksLeftAlone() {
+    void dropsSpoofedVxlanButNotOtherVnis() {
         String number = device("vxlan id");
         String mac = device("link/ether");
         stranger.sh(
@@ -279,7 +280,7 @@ final class VxlanTest {
 
     /// The host would send everything to b in fragments for ten minutes.
     @Test
-    void aStrangerDoesNotMakeThePathNarrow() {
+    void spoofedIcmpDoesNotLowerMtu() {
         String number = device("vxlan id");
         stranger.run("perl", "-MSocket", "-e", FRAGMENTATION_NEEDED, number).orFail();
         stranger.sh("ping -c1 -W5 10.9.0.1"); // so the message has arrived
@@ -288,7 +289,7 @@ final class VxlanTest {
     }
 
     @Test
-    void whereAFirewallDropsVxlanPacketsGoThroughTheTunnel() {
+    void usesTheTunnelWhenVxlanIsBlocked() {
         b.machine()
                 .sh(
                         """
@@ -334,7 +335,7 @@ final class VxlanTest {
 
     /// A program on b that is not root, and then root on b, send what b's device would.
     @Test
-    void onlyItsDeviceSpeaksForANodesContainersAndForNoOthers() {
+    void onlyTheDeviceSendsAndOnlyForOwnContainers() {
         long dropped = count(DROPPED);
         long arrived = count(ARRIVED);
         sendByHand(CB);
@@ -370,7 +371,7 @@ final class VxlanTest {
         b.machine().run("bash", "-c", "cat /run/ping >/dev/udp/10.9.0.1/4789").orFail();
     }
 
-    /// What `ip` says of a's VXLAN device behind some words.
+    /// The value after `words` in the `ip link` output for a's VXLAN device.
     private static String device(String words) {
         String all = a.machine().sh("ip -d -o link show wrvx");
         return all.replaceFirst("(?s).* " + words + " (\\S+) .*", "$1");

@@ -21,8 +21,8 @@ import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// `warren why` names the cause of faults that only a kernel has. Each test puts one in, and takes
-/// it out.
+/// `warren why` names the cause of faults that need a real kernel. Each test injects one and
+/// removes it.
 ///
 ///     ca 10.100.0.2 ── a 10.9.0.1 ─┐
 ///     cb 10.100.0.3 ── b 10.9.0.2 ─┼─ lan
@@ -33,7 +33,7 @@ final class WhyTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
 
-    /// A table of the operator's own, with one base chain.
+    /// An operator's own table, with one base chain.
     private static final String TABLE =
             "nft 'table inet own { chain own { type filter hook %s priority 0; %s; }; }'";
 
@@ -65,7 +65,7 @@ final class WhyTest {
         }
     }
 
-    /// Asks until the verdict has the words: a fault needs a moment until it shows.
+    /// Retries until the verdict contains `words`: a fault takes a moment to show.
     private static void expect(WarrenNode node, String from, String to, String words) {
         String[] last = {""};
         node.await(
@@ -103,7 +103,7 @@ final class WhyTest {
 
     @Test
     @Order(1)
-    void aHealthyPathIsCalledThatFromEverywhere() {
+    void healthyPathIsReportedFromAnyNode() {
         String direct = "reaches 10.100.0.3 on b (direct, packets of up to 1420 bytes)";
         Command.Result local = a.warren("why", "cb").orFail();
         assertTrue(local.out().startsWith("a " + direct), local.out());
@@ -118,39 +118,39 @@ final class WhyTest {
 
     @Test
     @Order(2)
-    void ownFirewallDropsWhatTheTunnelReceives() {
+    void localFirewallDropsTunnelInput() {
         a.machine().sh(TABLE.formatted("input", "udp dport 51820 drop"));
         expect(a, null, "b", "on a, this host's own firewall drops");
     }
 
     @Test
     @Order(3)
-    void ownFirewallDropsWhatTheTunnelSends() {
+    void localFirewallDropsTunnelOutput() {
         a.machine().sh(TABLE.formatted("output", "udp sport 51820 drop"));
         expect(a, null, "b", "packets that leave from UDP 51820 (nftables: inet own own)");
     }
 
     @Test
     @Order(3)
-    void ownFirewallDropsWhatComesOutOfTheTunnel() {
+    void localFirewallDropsDecryptedPackets() {
         a.machine().sh(TABLE.formatted("input", "iifname != lo udp dport != 51820 drop"));
         expect(a, null, "b", "through the tunnel (nftables: inet own own); allow traffic from");
     }
 
-    /// Node c can still ask b.
+    /// Node c can still query b.
     @Test
     @Order(4)
-    void theOthersFirewallDropsWhatThisNodeSends() {
+    void peerFirewallDropsThisNode() {
         String from =
                 "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop";
         b.machine().sh(TABLE.formatted("input", from));
         expect(a, null, "b", "on b, this host's own firewall drops");
     }
 
-    /// Nobody can ask b, but what it sends arrives.
+    /// No node can query b, but its packets still arrive.
     @Test
     @Order(5)
-    void theOthersFirewallDropsWhatAllSend() {
+    void peerFirewallDropsAllNodes() {
         b.machine().sh(TABLE.formatted("input", "udp dport 51820 drop"));
         expect(a, null, "b", "a few seconds ago; allow inbound UDP 51820");
     }
@@ -168,9 +168,9 @@ final class WhyTest {
 
     @Test
     @Order(6)
-    void anotherRouteTakesThePackets() {
+    void foreignRouteDivertsPackets() {
         a.machine().sh("ip route del 10.100.0.0/26 proto 119 || ip route flush proto 119");
-        expect(a, null, CB, "a reaches 10.100.0.3"); // the agent has put it back
+        expect(a, null, CB, "a reaches 10.100.0.3"); // the agent has restored it
         a.machine().sh("ip route add 10.100.0.3/32 dev eth0");
         expect(a, null, CB, "on a, the route 10.100.0.3/32 dev eth0 takes overlay traffic");
         expect(b, "ca", "b", "a reaches b");
@@ -178,7 +178,7 @@ final class WhyTest {
 
     @Test
     @Order(7)
-    void theOtherHostForwardsNothing() {
+    void peerDoesNotForward() {
         b.machine().sh("iptables -P FORWARD DROP"); // as Docker does: the agent opens it
         expect(a, null, CB, "a reaches 10.100.0.3");
         b.machine().sh(TABLE.formatted("forward", "policy drop"));
@@ -187,14 +187,14 @@ final class WhyTest {
 
     @Test
     @Order(7)
-    void thisHostForwardsNothingFromTheSourceContainer() {
+    void localHostDoesNotForward() {
         a.machine().sh(TABLE.formatted("forward", "policy drop"));
         expect(a, "ca", "cb", "a does not reach 10.100.0.3 on b: on a, this host's firewall drops");
     }
 
     @Test
     @Order(7)
-    void anotherVpnSwallowsTheTunnelsPackets() {
+    void anotherVpnCapturesTunnelPackets() {
         a.machine()
                 .sh(
                         "ip tuntap add vpn0 mode tun; ip link set vpn0 up; ip route add 10.9.0.2/31 dev vpn0; ip route add fd09::2/127 dev vpn0");
@@ -228,7 +228,7 @@ final class WhyTest {
 
     @Test
     @Order(10)
-    void theOthersAgentOrItsWholeMachineIsDown() {
+    void peerAgentOrMachineIsDown() {
         b.stopAgent("KILL");
         expect(a, null, "b", "though its tunnel is up; start that agent");
         b.stopTunnel();
