@@ -82,43 +82,35 @@ final class AntiEntropy {
     }
 
     private void sendRoots(MemberEntry entry, long nameRoot, long nowNanos) {
-        if (entry.link().spend(nowNanos)) {
-            WireWriter body = new WireWriter(16).u64(tree.root()).u64(nameRoot);
-            sender.send(entry, GossipLayout.SYNC_ROOT, 0, body);
-        }
+        WireWriter body = new WireWriter(16).u64(tree.root()).u64(nameRoot);
+        sender.sendSync(entry, GossipLayout.SYNC_ROOT, body, nowNanos);
     }
 
     void onRoot(MemberEntry from, long root, long nowNanos) {
-        if (root != tree.root() && from.link().spend(nowNanos)) {
-            WireWriter body = new WireWriter(GossipLayout.BUCKETS * GossipLayout.BUCKET_LENGTH);
-            for (int bucket : tree.buckets()) {
-                body.u32(bucket);
-            }
-            sender.send(from, GossipLayout.SYNC_BUCKETS, 0, body);
+        if (root != tree.root()) {
+            WireWriter body = GossipDatagram.digest(tree.buckets());
+            sender.sendSync(from, GossipLayout.SYNC_BUCKETS, body, nowNanos);
         }
     }
 
     void onBuckets(MemberEntry from, int[] theirs, long nowNanos) {
-        int[] mine = tree.buckets();
-        // a random start, so that every bucket gets its turn if not all fit
-        int first = random.nextInt(GossipLayout.BUCKETS);
         WireWriter body = new WireWriter();
         int sent = 0;
-        for (int i = 0; i < GossipLayout.BUCKETS && sent < GossipLayout.SYNC_DATAGRAMS; i++) {
-            int number = (first + i) % GossipLayout.BUCKETS;
-            if (mine[number] != theirs[number]) {
-                WireWriter one = new WireWriter();
-                GossipDatagram.write(one, tree.bucket(number));
-                if (body.length() + one.length() > GossipSender.room()) {
-                    sendEntries(from, body, nowNanos);
-                    sent++;
-                    body = new WireWriter();
-                }
-                body.put(one);
+        for (int number : SyncTree.differing(tree.buckets(), theirs, random)) {
+            WireWriter one = new WireWriter();
+            GossipDatagram.write(one, tree.bucket(number));
+            if (body.length() + one.length() > GossipSender.room()) {
+                sender.sendSync(from, GossipLayout.SYNC_ENTRIES, body, nowNanos);
+                sent++;
+                body = new WireWriter();
+            }
+            body.put(one);
+            if (sent == GossipLayout.SYNC_DATAGRAMS) {
+                break;
             }
         }
         if (body.length() > 0) {
-            sendEntries(from, body, nowNanos);
+            sender.sendSync(from, GossipLayout.SYNC_ENTRIES, body, nowNanos);
             again(nowNanos);
         }
     }
@@ -177,12 +169,8 @@ final class AntiEntropy {
 
     /// Asks `from` for the records of nodes it mentioned.
     void want(MemberEntry from, List<NodeId> ids, long nowNanos) {
-        int most = GossipSender.room() / NodeId.LENGTH;
-        for (int at = 0; at < ids.size() && from.link().spend(nowNanos); at += most) {
-            WireWriter body = new WireWriter();
-            ids.subList(at, Math.min(ids.size(), at + most)).forEach(body::put);
-            sender.send(from, GossipLayout.SYNC_WANT, 0, body);
-        }
+        List<byte[]> wanted = ids.stream().map(NodeId::toBytes).toList();
+        sender.sendUpdates(from, GossipLayout.SYNC_WANT, wanted, nowNanos);
     }
 
     /// Adds a node's state and record. The record may say that the node leaves.
@@ -288,12 +276,6 @@ final class AntiEntropy {
         return mine.incarnation != theirs.incarnation()
                 ? mine.incarnation > theirs.incarnation()
                 : mine.state == MemberState.DEAD && theirs.state() != MemberState.DEAD;
-    }
-
-    private void sendEntries(MemberEntry to, WireWriter body, long nowNanos) {
-        if (to.link().spend(nowNanos)) {
-            sender.send(to, GossipLayout.SYNC_ENTRIES, 0, body);
-        }
     }
 
     private void next(long atNanos) {

@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkCodec;
@@ -67,7 +68,11 @@ sealed interface GossipDatagram {
     record NetworkEntries(List<NetworkEntry> entries) implements GossipDatagram {}
 
     /// A page of a node's names.
-    record PageId(NodeId node, int page) {}
+    record PageId(NodeId node, int page) {
+        byte[] toBytes() {
+            return new WireWriter(NodeId.LENGTH + 1).put(node).u8(page).toBytes();
+        }
+    }
 
     /// Counted, never thrown.
     enum Malformed implements GossipDatagram {
@@ -135,6 +140,13 @@ sealed interface GossipDatagram {
                     default -> Malformed.UNKNOWN_TYPE;
                 };
         return in.failed() ? Malformed.BAD_BODY : datagram;
+    }
+
+    /// Encodes a digest: one hash per bucket.
+    static WireWriter digest(int[] buckets) {
+        WireWriter out = new WireWriter(buckets.length * GossipLayout.BUCKET_LENGTH);
+        Arrays.stream(buckets).forEach(out::u32);
+        return out;
     }
 
     static void write(WireWriter out, Bucket bucket) {

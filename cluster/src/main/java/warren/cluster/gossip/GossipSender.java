@@ -75,13 +75,21 @@ final class GossipSender {
         }
     }
 
+    /// Sends one anti-entropy datagram, unless the receiver's budget is used up.
+    void sendSync(MemberEntry to, int type, WireWriter body, long nowNanos) {
+        if (to.link().spend(nowNanos)) {
+            send(to, type, 0, body);
+        }
+    }
+
     /// Sends only updates, in as many datagrams as they need and the receiver's budget allows.
     void sendUpdates(MemberEntry to, List<byte[]> updates, long nowNanos) {
         sendUpdates(to, GossipLayout.GOSSIP, updates, nowNanos);
     }
 
-    void sendUpdates(MemberEntry to, int type, List<byte[]> updates, long nowNanos) {
-        sendWhile(() -> to.link().spend(nowNanos), to, type, updates);
+    /// The same for any message type whose body is a list of encoded items.
+    void sendUpdates(MemberEntry to, int type, List<byte[]> items, long nowNanos) {
+        sendWhile(() -> to.link().spend(nowNanos), to, type, items);
     }
 
     /// Like [#sendUpdates], within the budget for pushes.

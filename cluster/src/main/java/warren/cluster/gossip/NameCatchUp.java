@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Compares names with peers after a start, until every bucket has matched a peer's once. Under
@@ -34,7 +35,6 @@ final class NameCatchUp {
     }
 
     void heard(MemberEntry from, long nowNanos) {
-
         lastHeard = from;
         if (waiting) {
             waiting = false;
@@ -42,8 +42,11 @@ final class NameCatchUp {
         }
     }
 
-    void matched(int bucket) {
-        unconfirmed.clear(bucket);
+    /// Confirms every bucket except those that differ from a peer's.
+    void compared(List<Integer> differing) {
+        BitSet mismatched = new BitSet();
+        differing.forEach(mismatched::set);
+        unconfirmed.and(mismatched);
     }
 
     private void compare(MemberEntry peer, long pause, long nowNanos) {

@@ -116,27 +116,18 @@ final class NameExchange {
 
     /// @param root null from a node that does not know of names
     void onRoot(MemberEntry from, @Nullable Long root, long nowNanos) {
-        if (root != null && root != tree.nameRoot() && from.link().spend(nowNanos)) {
-            WireWriter body = new WireWriter(GossipLayout.BUCKETS * GossipLayout.BUCKET_LENGTH);
-            for (int bucket : tree.nameBuckets()) {
-                body.u32(bucket);
-            }
-            context.sender().send(from, GossipLayout.NAME_BUCKETS, 0, body);
+        if (root != null && root != tree.nameRoot()) {
+            WireWriter body = GossipDatagram.digest(tree.nameBuckets());
+            context.sender().sendSync(from, GossipLayout.NAME_BUCKETS, body, nowNanos);
         }
     }
 
     void onBuckets(MemberEntry from, int[] theirs, long nowNanos) {
-        int[] mine = tree.nameBuckets();
+        List<Integer> differing = SyncTree.differing(tree.nameBuckets(), theirs, context.random());
+        catchUp.compared(differing);
         List<byte[]> offers = new ArrayList<>();
-        // a random start, so that every bucket gets its turn if not all fit the budget
-        int first = context.random().nextInt(GossipLayout.BUCKETS);
-        for (int i = 0; i < GossipLayout.BUCKETS; i++) {
-            int number = (first + i) % GossipLayout.BUCKETS;
-            if (mine[number] != theirs[number]) {
-                tree.members(number).forEach(entry -> offers.add(GossipUpdate.offer(entry)));
-            } else {
-                catchUp.matched(number);
-            }
+        for (int number : differing) {
+            tree.members(number).forEach(entry -> offers.add(GossipUpdate.offer(entry)));
         }
         if (!offers.isEmpty()) {
             context.sender().sendUpdates(from, GossipLayout.NAME_OFFERS, offers, nowNanos);
@@ -251,14 +242,8 @@ final class NameExchange {
     }
 
     private void want(MemberEntry from, List<PageId> wanted, long nowNanos) {
-        int most = GossipSender.room() / (NodeId.LENGTH + 1);
-        for (int at = 0; at < wanted.size() && from.link().spend(nowNanos); at += most) {
-            WireWriter body = new WireWriter();
-            for (PageId page : wanted.subList(at, Math.min(wanted.size(), at + most))) {
-                body.put(page.node()).u8(page.page());
-            }
-            context.sender().send(from, GossipLayout.NAME_WANT, 0, body);
-        }
+        List<byte[]> ids = wanted.stream().map(PageId::toBytes).toList();
+        context.sender().sendUpdates(from, GossipLayout.NAME_WANT, ids, nowNanos);
     }
 
     private void keep(MemberEntry entry, NamePage page) {

@@ -135,11 +135,8 @@ final class NetworkExchange {
     }
 
     private void sendDigest(MemberEntry to, boolean reply, long nowNanos) {
-        if (to.link().spend(nowNanos)) {
-            WireWriter body = new WireWriter().u8(reply ? 1 : 0);
-            Arrays.stream(digest()).forEach(body::u32);
-            context.sender().send(to, GossipLayout.NETWORK_DIGEST, 0, body);
-        }
+        WireWriter body = new WireWriter().u8(reply ? 1 : 0).put(GossipDatagram.digest(digest()));
+        context.sender().sendSync(to, GossipLayout.NETWORK_DIGEST, body, nowNanos);
     }
 
     private int[] digest() {

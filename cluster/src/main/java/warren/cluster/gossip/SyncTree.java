@@ -4,6 +4,8 @@ package warren.cluster.gossip;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.GossipDatagram.Bucket;
 import warren.cluster.gossip.GossipDatagram.Entry;
@@ -61,6 +63,15 @@ final class SyncTree {
     int[] nameBuckets() {
         refresh();
         return shortened(nameHashes);
+    }
+
+    /// The buckets that differ, from a random start so that none starves if replies are truncated.
+    static List<Integer> differing(int[] mine, int[] theirs, RandomGenerator random) {
+        int first = random.nextInt(mine.length);
+        return IntStream.range(first, first + mine.length)
+                .mapToObj(i -> i % mine.length)
+                .filter(bucket -> mine[bucket] != theirs[bucket])
+                .toList();
     }
 
     private static int[] shortened(long[] hashes) {
