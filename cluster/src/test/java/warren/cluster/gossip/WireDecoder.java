@@ -189,7 +189,9 @@ final class WireDecoder {
     }
 
     private static String components(Object record) {
-        StringBuilder text = new StringBuilder(record.getClass().getSimpleName());
+        // The samples contain type names, and GossipDatagram.Updates was called News then.
+        String name = record.getClass().getSimpleName();
+        StringBuilder text = new StringBuilder(name.equals("Updates") ? "News" : name);
         for (RecordComponent component : record.getClass().getRecordComponents()) {
             try {
                 text.append(' ').append(describe(component.getAccessor().invoke(record)));
