@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The values that all modules share: addresses, keys, and a WireGuard device's configuration.
+@SuppressWarnings("module") // the targets of the qualified export are compiled later
 module warren.net {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
 
     exports warren.net;
+    exports warren.net.limit to
+            warren.wireguard,
+            warren.tunnel,
+            warren.cluster;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.wireguard;
 
+import warren.net.limit.TokenBucket;
+
 /// Decides whether the device is *under load* (whitepaper section 5.3), by the rate of handshake
 /// messages. There is no queue here whose length could tell, and each message costs the same share
 /// of a processor whoever sent it. Load lasts until the rate has not been exceeded for a second, so
@@ -9,9 +11,7 @@ public final class LoadEstimator {
     private static final long HOLD_NANOS = 1_000_000_000L;
 
     private final long costNanos;
-    private final long fullNanos;
-    private long tokens;
-    private long refilledAt;
+    private final TokenBucket bucket;
     private long loadedUntil;
     private boolean loaded;
 
@@ -19,20 +19,14 @@ public final class LoadEstimator {
     /// @param burst how many may come at once
     public LoadEstimator(int perSecond, int burst) {
         this.costNanos = 1_000_000_000L / perSecond;
-        this.fullNanos = burst * costNanos;
-        this.tokens = fullNanos;
+        this.bucket = TokenBucket.ofNanos((burst - 1) * costNanos);
     }
 
     /// Counts a handshake message.
     ///
     /// @return whether the device is under load, this message included
     public boolean onHandshake(long nowNanos) {
-        long elapsed = Math.max(0, nowNanos - refilledAt);
-        refilledAt = nowNanos;
-        tokens = elapsed >= fullNanos ? fullNanos : Math.min(fullNanos, tokens + elapsed);
-        if (tokens >= costNanos) {
-            tokens -= costNanos;
-        } else {
+        if (!bucket.take(costNanos, nowNanos)) {
             loaded = true;
             loadedUntil = nowNanos + HOLD_NANOS;
         }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import warren.cluster.secret.PairKeys;
+import warren.net.limit.TokenBucket;
 
 /// The gossip loop's data about a node it exchanges datagrams with: keys and the node's
 /// budgets. Confined to the gossip loop.

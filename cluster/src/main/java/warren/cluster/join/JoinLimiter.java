@@ -6,6 +6,7 @@ import java.util.Map;
 import warren.cluster.node.BoundedMap;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.limit.TokenBucket;
 
 /// Limits the joins that a member handles. Thread-safe: guarded by its own lock.
 ///
@@ -34,10 +35,10 @@ public final class JoinLimiter {
     private final Object lock = new Object();
 
     @GuardedBy("lock")
-    private final Map<Source, Bucket> sources = BoundedMap.byUse(MAX_SOURCES);
+    private final Map<Source, TokenBucket> sources = BoundedMap.byUse(MAX_SOURCES);
 
     @GuardedBy("lock")
-    private final Bucket total = new Bucket(TOTAL_BURST);
+    private final TokenBucket total = new TokenBucket(TOTAL_BURST, TOTAL_INTERVAL_NANOS);
 
     public JoinLimiter() {}
 
@@ -54,40 +55,16 @@ public final class JoinLimiter {
     public boolean hear(IpAddress address, boolean newest, long nowNanos) {
         synchronized (lock) {
             Source source = new Source(source(address), newest);
-            Bucket bucket = sources.computeIfAbsent(source, _ -> new Bucket(SOURCE_BURST));
-            return bucket.take(SOURCE_BURST, SOURCE_INTERVAL_NANOS, nowNanos);
+            return sources.computeIfAbsent(
+                            source, _ -> new TokenBucket(SOURCE_BURST, SOURCE_INTERVAL_NANOS))
+                    .take(nowNanos);
         }
     }
 
     /// Whether one more newcomer that has proved itself may be installed now; counts it.
     public boolean admit(long nowNanos) {
         synchronized (lock) {
-            return total.take(TOTAL_BURST, TOTAL_INTERVAL_NANOS, nowNanos);
-        }
-    }
-
-    private static final class Bucket {
-        private int tokens;
-        private boolean started;
-        private long filledNanos;
-
-        Bucket(int tokens) {
-            this.tokens = tokens;
-        }
-
-        boolean take(int burst, long intervalNanos, long nowNanos) {
-            if (!started) {
-                started = true;
-                filledNanos = nowNanos;
-            }
-            long earned = Math.max(0, (nowNanos - filledNanos) / intervalNanos);
-            filledNanos += earned * intervalNanos;
-            tokens = (int) Math.min(burst, tokens + earned);
-            if (tokens == 0) {
-                return false;
-            }
-            tokens--;
-            return true;
+            return total.take(nowNanos);
         }
     }
 }

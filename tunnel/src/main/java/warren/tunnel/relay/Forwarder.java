@@ -78,7 +78,7 @@ final class Forwarder {
         MessageKind kind = MessageKind.of(memory, offset, length);
         return switch (kind) {
             case INITIATION, RESPONSE -> {
-                if (!sender.handshakes.take(1, nowNanos)) {
+                if (!sender.allowHandshake(nowNanos)) {
                     yield null;
                 }
                 long named = offset + MessageLayout.RESPONSE_RECEIVER;

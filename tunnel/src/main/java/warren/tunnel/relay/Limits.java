@@ -2,6 +2,7 @@
 package warren.tunnel.relay;
 
 import java.util.concurrent.TimeUnit;
+import warren.net.limit.TokenBucket;
 
 /// How much the relay forwards in all, and half of that for each pair of members, both ways
 /// together. Confined to the loop.
@@ -15,7 +16,7 @@ final class Limits {
     private static final int PAIRS = 4096;
 
     private final TokenBucket[] pairs = new TokenBucket[PAIRS];
-    private final TokenBucket all;
+    private final TokenBucket all = TokenBucket.ofNanos(BURST_NANOS);
     final long seed;
 
     final int mbit;
@@ -24,15 +25,20 @@ final class Limits {
     Limits(int mbit, long seed) {
         this.mbit = mbit;
         for (int i = 0; i < PAIRS; i++) {
-            pairs[i] = new TokenBucket(mbit * BYTES_PER_MBIT / 2, BURST_NANOS);
+            pairs[i] = TokenBucket.ofNanos(BURST_NANOS);
         }
-        all = new TokenBucket(mbit * BYTES_PER_MBIT, BURST_NANOS);
         this.seed = seed;
     }
 
     boolean allow(Member one, Member other, int bytes, long nowNanos) {
         long hash = ((one.id + other.id) ^ seed) * 0x9e3779b97f4a7c15L;
-        return pairs[(int) (hash >>> 32) & (PAIRS - 1)].take(bytes, nowNanos)
-                && all.take(bytes, nowNanos);
+        TokenBucket pair = pairs[(int) (hash >>> 32) & (PAIRS - 1)];
+        long bytesPerSecond = mbit * BYTES_PER_MBIT;
+        return pair.take(transmitNanos(bytes, bytesPerSecond / 2), nowNanos)
+                && all.take(transmitNanos(bytes, bytesPerSecond), nowNanos);
+    }
+
+    private static long transmitNanos(int bytes, long bytesPerSecond) {
+        return TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
     }
 }

@@ -9,6 +9,7 @@ import warren.linux.udp.SendBatch;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PublicKey;
+import warren.net.limit.TokenBucket;
 import warren.wireguard.CookieKeys;
 
 /// Who may use the relay, and where. What can change belongs to the loop.
@@ -29,7 +30,7 @@ final class Member {
     /// The first bytes of a hash of the key. So nobody makes up a key that has another's.
     final long id;
 
-    final TokenBucket handshakes = new TokenBucket(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST_NANOS);
+    private final TokenBucket handshakes = TokenBucket.ofNanos(HANDSHAKE_BURST_NANOS);
 
     // The address of this relay that the member sends to. A NAT lets in answers from no other.
     private boolean heard;
@@ -46,6 +47,11 @@ final class Member {
     /// Called by the thread that reads the members file.
     void useKeys(List<PublicKey> keys) {
         mac1Keys = keys.stream().map(CookieKeys::mac1Key).toList();
+    }
+
+    /// Counts a handshake message from this member; false if it exceeds the rate limit.
+    boolean allowHandshake(long nowNanos) {
+        return handshakes.take(TimeUnit.SECONDS.toNanos(1) / HANDSHAKES_PER_SECOND, nowNanos);
     }
 
     void heard(ReceiveBatch batch, int slot) {

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Rate limiting for Warren's own modules. Not part of the public API.
+@NullMarked
+package warren.net.limit;
+
+import org.jspecify.annotations.NullMarked;
