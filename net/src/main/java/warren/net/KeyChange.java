@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// New static keys for a device and its peers, to be applied without interrupting sessions.
 ///
 /// @param privateKey the device's new key, or null to keep it
-/// @param peers each peer's new public key, by its present one. Equal keys only repeat the
-/// handshake
+/// @param peers each peer's new public key, by its current one. Equal keys only repeat the
+///     handshake
 public record KeyChange(@Nullable PrivateKey privateKey, Map<PublicKey, PublicKey> peers) {
     public KeyChange {
         peers = Map.copyOf(peers);

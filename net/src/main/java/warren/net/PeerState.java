@@ -31,7 +31,7 @@ public record PeerState(
         allowedIps = List.copyOf(allowedIps);
     }
 
-    /// Whether a session of a handshake of that time can still be in use.
+    /// Whether the session from a handshake at that time can still be in use.
     public static boolean isFresh(@Nullable Instant handshake, Instant now) {
         return handshake != null && Duration.between(handshake, now).compareTo(REJECT_AFTER) < 0;
     }

@@ -8,11 +8,11 @@ import warren.net.IpAddress;
 /// (whitepaper section 5.3): a token bucket for each IPv4 address and each IPv6 `/64`, 20 a second
 /// with a burst of 5, like the other implementations.
 ///
-/// The table has a fixed size and allocates nothing. It consists of sets of eight buckets; a secret
-/// hash chooses the set, so nobody can aim at one. A full bucket carries no information and is
-/// reused. While all eight buckets of a set are in use, a ninth source is refused. Only sources
-/// that proved their address by a cookie get here, so an attacker needs as many real addresses to
-/// fill the table. Confined to the device's owner.
+/// The table has a fixed size, is kept in flat arrays and allocates nothing. It consists of sets of
+/// eight buckets; a secret hash chooses the set, so an attacker cannot target one. A full bucket
+/// carries no information and is reused. While all eight buckets of a set are in use, a ninth
+/// source is refused. Only sources that proved their address by a cookie get here, so an attacker
+/// needs as many real addresses to fill the table. Confined to the device's owner.
 final class HandshakeRateLimiter {
     private static final long COST_NANOS = 1_000_000_000L / 20;
     private static final long FULL_NANOS = 5 * COST_NANOS;
@@ -23,11 +23,12 @@ final class HandshakeRateLimiter {
     private final long[] tokens;
     private final long[] refilledAt;
 
-    /// @param secret random, so that nobody can compute collisions
+    /// @param secret random, so that an attacker cannot compute collisions
     /// @param capacity how many sources the table can hold; a power of two, at least 8
     HandshakeRateLimiter(long secret, int capacity) {
         if (capacity < WAYS || Integer.bitCount(capacity) != 1) {
-            throw new IllegalArgumentException("capacity " + capacity + " is no power of two >= 8");
+            throw new IllegalArgumentException(
+                    "capacity " + capacity + " is not a power of two >= 8");
         }
         this.secret = secret;
         this.source = new long[capacity];

@@ -4,9 +4,9 @@ package warren.wireguard;
 import warren.net.limit.TokenBucket;
 
 /// Decides whether the device is *under load* (whitepaper section 5.3), by the rate of handshake
-/// messages. There is no queue here whose length could tell, and each message costs the same share
-/// of a processor whoever sent it. Load lasts until the rate has not been exceeded for a second, so
-/// that it does not flicker. Confined to the device's owner.
+/// messages. There is no handshake queue whose length could be used, and every message costs the
+/// same CPU time. Load lasts until the rate has not been exceeded for a second, so that the state
+/// does not flap. Confined to the device's owner.
 public final class LoadEstimator {
     private static final long HOLD_NANOS = 1_000_000_000L;
 
@@ -15,7 +15,8 @@ public final class LoadEstimator {
     private long loadedUntil;
     private boolean loaded;
 
-    /// @param perSecond the rate of handshake messages that is no load, however long it lasts
+    /// @param perSecond the rate of handshake messages that can be sustained without counting as
+    ///     load
     /// @param burst how many may come at once
     public LoadEstimator(int perSecond, int burst) {
         this.costNanos = 1_000_000_000L / perSecond;

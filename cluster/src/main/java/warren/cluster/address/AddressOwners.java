@@ -21,7 +21,7 @@ import warren.net.IpPrefix;
 /// - A node's claims count until it leaves or is forgotten. Dead nodes count, because members
 ///   disagree about who is dead during a partition.
 /// - A tentative claim does not count.
-/// - If a prefix is claimed twice, the better [Right] wins.
+/// - If a prefix is claimed twice, the higher priority ([Right]) wins.
 /// - A single address may lie in another node's block.
 /// - A block that overlaps another node's earlier block does not count.
 /// - A claim outside the overlay network, or for more than a block, does not count. Otherwise one

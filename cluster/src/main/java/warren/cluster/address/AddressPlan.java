@@ -38,14 +38,14 @@ import warren.net.IpPrefix;
 /// compares [#claims()] with the node's published record, publishes a newer one if they differ, and
 /// saves [#toBytes()].
 ///
-/// [AddressOwners] decides between overlapping claims, as it does for routing. A single
-/// address inside another node's block is no conflict: the block's owner skips it. Only if the
-/// owner has given that very address to a container does it claim it as a single address too, with
-/// the block's age; then the two single claims are compared.
+/// [AddressOwners] decides between overlapping claims, as it does for routing. A single address
+/// inside another node's block is no conflict: the block's owner skips it. Only if the owner has
+/// assigned that same address to a container does it claim it as a single address too, with the
+/// block's age; then the two single claims are compared.
 ///
-/// A claim to a single address starts as a question, by which nothing is routed. If another node
-/// already uses the address, or asked earlier, its record says so before the question becomes a
-/// claim. So asking for an address in use diverts no packet from it.
+/// A claim to a single address starts as tentative and installs no route. If another node already
+/// uses the address, or claimed it earlier, its record shows that before the claim is established.
+/// So requesting an address in use diverts none of its packets.
 public final class AddressPlan {
     /// How long a new claim spreads before the node relies on it: rumours reach a thousand nodes in
     /// about that time.
@@ -69,17 +69,17 @@ public final class AddressPlan {
         record Refused(String message, @Nullable String hint) implements Allocation {}
     }
 
-    /// Two containers on two nodes have the same address, and the other node has the better right:
-    /// this node isolates its own container.
+    /// Two containers on two nodes have the same address, and the other node has the higher
+    /// priority: this node isolates its own container.
     public record Conflict(IpAddress address, String container, NodeId winner) {}
 
-    private record Own(long lamport, long usableNanos, boolean settled) {
+    private record OwnClaim(long lamport, long usableNanos, boolean settled) {
         boolean isUsable(long nowNanos) {
             return settled || usableNanos - nowNanos <= 0;
         }
 
-        /// Only single addresses start as questions. A new block contains no address that another
-        /// node could mean.
+        /// Only claims to single addresses start as tentative. A new block contains no address that
+        /// another node could be using.
         Claim claim(IpPrefix prefix) {
             return new Claim(prefix, lamport, prefix.isSingle() && !settled);
         }
@@ -88,7 +88,7 @@ public final class AddressPlan {
     private final OverlayNetwork network;
     private final NodeId self;
     private final RandomGenerator random;
-    private final TreeMap<IpPrefix, Own> claims = new TreeMap<>();
+    private final TreeMap<IpPrefix, OwnClaim> claims = new TreeMap<>();
     private final TreeMap<String, IpAddress> allocations = new TreeMap<>();
 
     /// When each empty block became empty.
@@ -99,8 +99,8 @@ public final class AddressPlan {
 
     private long lamport;
 
-    /// The last address given. The search for the next starts behind it, so that a released address
-    /// is not reused at once.
+    /// The last address assigned. The search for the next starts after it, so that a released
+    /// address is not reused at once.
     private long cursor;
 
     public AddressPlan(OverlayNetwork network, NodeId self, RandomGenerator random) {
@@ -134,7 +134,7 @@ public final class AddressPlan {
             }
             IpPrefix prefix = new IpPrefix(IpAddress.of(address), length);
             if (network.admits(new Claim(prefix, when))) {
-                plan.claims.put(prefix, new Own(when, 0, true));
+                plan.claims.put(prefix, new OwnClaim(when, 0, true));
             }
         }
         int given = in.u16();
@@ -156,7 +156,7 @@ public final class AddressPlan {
     public void restoreClaims(List<Claim> published) {
         for (Claim claim : published) {
             if (!claim.asked() && network.admits(claim)) {
-                claims.put(claim.prefix(), new Own(claim.lamport(), 0, true));
+                claims.put(claim.prefix(), new OwnClaim(claim.lamport(), 0, true));
                 lamport = Math.max(lamport, claim.lamport());
             }
         }
@@ -172,11 +172,12 @@ public final class AddressPlan {
         }
         allocations.values().remove(address);
         allocations.put(name, address);
-        claims.computeIfPresent(IpPrefix.of(address), (_, own) -> new Own(own.lamport, 0, true));
+        claims.computeIfPresent(
+                IpPrefix.of(address), (_, own) -> new OwnClaim(own.lamport, 0, true));
         return true;
     }
 
-    /// Keeps away from the addresses of members that have no current record.
+    /// Avoids the addresses of members that have no current record.
     public void avoid(Supplier<List<PendingPeer>> peers) {
         pending = peers;
     }
@@ -187,7 +188,7 @@ public final class AddressPlan {
 
     /// Gives an address to container `name`. A container that has one keeps it.
     ///
-    /// @param wanted the address asked for; null for any of the common network
+    /// @param wanted the requested address; null for any of the common network
     /// @param others all other nodes
     public Allocation allocate(
             String name, @Nullable IpAddress wanted, Collection<Member> others, long nowNanos) {
@@ -201,10 +202,10 @@ public final class AddressPlan {
         dropLost(claimed);
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
-                : allocateGiven(name, wanted, claimed, nowNanos);
+                : allocateRequested(name, wanted, claimed, nowNanos);
     }
 
-    /// Gives any address of a separate network to container `name`. A container that has one keeps
+    /// Gives any address of an isolated network to container `name`. A container that has one keeps
     /// it.
     public Allocation allocateIn(
             IpPrefix subnet, String name, Collection<Member> others, long nowNanos) {
@@ -312,7 +313,7 @@ public final class AddressPlan {
         return cover(claimed);
     }
 
-    /// The claims for our record: first the real ones, then the questions, and no more than a
+    /// The claims for our record: established ones first, then tentative ones, and no more than a
     /// record can hold.
     public List<Claim> claims() {
         List<Claim> result = allClaims();
@@ -378,17 +379,17 @@ public final class AddressPlan {
         return StateFiles.seal(StateFiles.ADDRESSES, out);
     }
 
-    /// @param within the common network or a separate one
+    /// @param within the common network or an isolated one
     private Allocation allocateAny(
             String name, ContainerNetwork within, PeerClaims others, long nowNanos) {
         Set<IpAddress> avoided = others.singles();
         avoided.addAll(allocations.values());
         Long soonest = null;
         for (IpPrefix block : blocks(within)) {
-            Own own = Objects.requireNonNull(claims.get(block));
+            OwnClaim own = Objects.requireNonNull(claims.get(block));
             IpAddress free = free(block, avoided);
             if (free != null && own.isUsable(nowNanos)) {
-                return give(name, free);
+                return assign(name, free);
             }
             if (free != null) {
                 long usable = own.usableNanos;
@@ -404,7 +405,7 @@ public final class AddressPlan {
                 : refusal;
     }
 
-    private Allocation allocateGiven(
+    private Allocation allocateRequested(
             String name, IpAddress wanted, PeerClaims others, long nowNanos) {
         String problem = problemWith(wanted, others);
         if (problem != null) {
@@ -414,7 +415,7 @@ public final class AddressPlan {
         if (holder != null && !holder.equals(self)) {
             return others.inUse(wanted, holder);
         }
-        Own covering = covering(wanted);
+        OwnClaim covering = covering(wanted);
         if (covering == null) {
             Allocation.Refused full = recordFull(IpPrefix.of(wanted), others);
             if (full != null) {
@@ -423,7 +424,7 @@ public final class AddressPlan {
             covering = claim(IpPrefix.of(wanted), others, nowNanos);
         }
         return covering.isUsable(nowNanos)
-                ? give(name, wanted)
+                ? assign(name, wanted)
                 : new Allocation.Wait(covering.usableNanos);
     }
 
@@ -445,7 +446,7 @@ public final class AddressPlan {
             return wanted + " belongs to node " + absent.name() + ", which is not upgraded yet";
         }
         IpPrefix single = IpPrefix.of(wanted);
-        Own mine = claims.get(single);
+        OwnClaim mine = claims.get(single);
         Right right = mine == null ? null : right(single, mine);
         PeerClaims.PeerClaim rival = others.betterTentative(single, right);
         return rival == null
@@ -453,15 +454,15 @@ public final class AddressPlan {
                 : wanted + " is being claimed by node " + rival.member().record().name();
     }
 
-    private Allocation give(String name, IpAddress address) {
+    private Allocation assign(String name, IpAddress address) {
         allocations.put(name, address);
         claims.computeIfPresent(
-                IpPrefix.of(address), (_, own) -> new Own(own.lamport, own.usableNanos, true));
+                IpPrefix.of(address), (_, own) -> new OwnClaim(own.lamport, own.usableNanos, true));
         cursor = address.low();
         return new Allocation.Given(address);
     }
 
-    /// The first free address behind the cursor; continues from the block's start.
+    /// The first free address after the cursor; wraps around to the block's start.
     private @Nullable IpAddress free(IpPrefix block, Set<IpAddress> avoided) {
         long size = 1L << (32 - block.length());
         long first = block.address().low();
@@ -502,12 +503,12 @@ public final class AddressPlan {
         return full != null ? full : Exhaustion.of(within, blocks(within), others.members());
     }
 
-    private Own claim(IpPrefix prefix, PeerClaims others, long nowNanos) {
+    private OwnClaim claim(IpPrefix prefix, PeerClaims others, long nowNanos) {
         observe(others);
         // The owner of the block around a single address needs time to hear of the claim and to
         // object.
         long settle = prefix.isSingle() && others.isOwned(prefix) ? 2 * SETTLE_NANOS : SETTLE_NANOS;
-        Own own = new Own(nextLamport(), nowNanos + settle, !others.isAnybodyPresent());
+        OwnClaim own = new OwnClaim(nextLamport(), nowNanos + settle, !others.hasLiveMember());
         claims.put(prefix, own);
         return own;
     }
@@ -545,7 +546,7 @@ public final class AddressPlan {
         return new Allocation.Refused(message, null);
     }
 
-    /// Our blocks in the common network or a separate one.
+    /// Our blocks in the common network or an isolated one.
     private List<IpPrefix> blocks(ContainerNetwork within) {
         return claims.keySet().stream()
                 .filter(prefix -> !prefix.isSingle())
@@ -557,14 +558,14 @@ public final class AddressPlan {
         lamport = Math.max(lamport, others.highestLamport());
     }
 
-    private @Nullable Own covering(IpAddress address) {
-        Map.Entry<IpPrefix, Own> around = claimAround(address);
+    private @Nullable OwnClaim covering(IpAddress address) {
+        Map.Entry<IpPrefix, OwnClaim> around = claimAround(address);
         return around == null ? null : around.getValue();
     }
 
     /// Our block that contains the address, or else our single claim to it.
-    private Map.@Nullable Entry<IpPrefix, Own> claimAround(IpAddress address) {
-        for (Map.Entry<IpPrefix, Own> entry : claims.entrySet()) {
+    private Map.@Nullable Entry<IpPrefix, OwnClaim> claimAround(IpAddress address) {
+        for (Map.Entry<IpPrefix, OwnClaim> entry : claims.entrySet()) {
             if (entry.getKey().contains(address)) {
                 return entry;
             }
@@ -578,12 +579,12 @@ public final class AddressPlan {
         Set<IpAddress> contested = others.singles();
         AddressOwners before = owners(others);
         for (IpAddress address : allocations.values()) {
-            Map.Entry<IpPrefix, Own> block = claimAround(address);
+            Map.Entry<IpPrefix, OwnClaim> block = claimAround(address);
             if (block != null
                     && (contested.contains(address)
                             || !self.equals(before.holder(block.getKey())))) {
                 claims.putIfAbsent(
-                        IpPrefix.of(address), new Own(block.getValue().lamport, 0, true));
+                        IpPrefix.of(address), new OwnClaim(block.getValue().lamport, 0, true));
             }
         }
         AddressOwners owners = owners(others);
@@ -591,18 +592,18 @@ public final class AddressPlan {
                 .removeIf(entry -> isLost(entry.getKey(), entry.getValue(), owners, others));
     }
 
-    private boolean isLost(IpPrefix prefix, Own own, AddressOwners owners, PeerClaims others) {
+    private boolean isLost(IpPrefix prefix, OwnClaim own, AddressOwners owners, PeerClaims others) {
         return own.claim(prefix).asked()
                 ? owners.holder(prefix) != null
                         || others.betterTentative(prefix, right(prefix, own)) != null
                 : !self.equals(owners.holder(prefix));
     }
 
-    private Right right(IpPrefix prefix, Own own) {
+    private Right right(IpPrefix prefix, OwnClaim own) {
         return Right.of(own.claim(prefix), self);
     }
 
-    /// Drops single addresses that were claimed but never given, or whose container is gone.
+    /// Drops single addresses that were claimed but never assigned, or whose container is gone.
     private void dropUnused(long nowNanos) {
         claims.entrySet()
                 .removeIf(
@@ -647,7 +648,7 @@ public final class AddressPlan {
                     if (winner != null && !winner.equals(self)) {
                         conflicts.add(new Conflict(address, container, winner));
                     } else if (covering(address) == null) {
-                        claims.put(IpPrefix.of(address), new Own(nextLamport(), 0, true));
+                        claims.put(IpPrefix.of(address), new OwnClaim(nextLamport(), 0, true));
                     }
                 });
         return conflicts;

@@ -31,7 +31,7 @@ public final class FreeSpace {
     private final ContainerNetwork network;
     private final List<IpPrefix> taken;
 
-    /// @param taken what nodes have claimed, here or elsewhere
+    /// @param taken the claimed prefixes, in this network or any other
     FreeSpace(ContainerNetwork network, Collection<IpPrefix> taken) {
         this.network = network;
         List<IpPrefix> all = new ArrayList<>(taken);
@@ -45,16 +45,16 @@ public final class FreeSpace {
     /// A random free block of the current size, or of the next smaller one that is available; null
     /// if not even the smallest is free.
     @Nullable IpPrefix choose(RandomGenerator random) {
-        int largest = dueLength();
-        List<IpPrefix> spared = new ArrayList<>(taken);
-        spared.add(new IpPrefix(network.prefix().address(), network.blockLength()));
-        IpPrefix chosen = choose(largest, gaps(spared), random);
+        int largest = targetLength();
+        List<IpPrefix> reserved = new ArrayList<>(taken);
+        reserved.add(new IpPrefix(network.prefix().address(), network.blockLength()));
+        IpPrefix chosen = choose(largest, gaps(reserved), random);
         return chosen != null ? chosen : choose(largest, gaps(taken), random);
     }
 
     /// The block size halves each time half of the remaining network has been claimed. So each such
     /// half serves as many nodes as the one before.
-    private int dueLength() {
+    private int targetLength() {
         long free = 0;
         for (Gap gap : gaps(taken)) {
             free += gap.last() - gap.first() + 1;

@@ -50,7 +50,7 @@ final class PeerClaims {
         return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     }
 
-    boolean isAnybodyPresent() {
+    boolean hasLiveMember() {
         return members.stream().anyMatch(PeerClaims::isPresent);
     }
 
@@ -95,7 +95,7 @@ final class PeerClaims {
     }
 
     /// A tentative claim to exactly `prefix` that is better than `right`. A dead node's does not
-    /// count, because nothing is routed by it and that node cannot withdraw it.
+    /// count, because it installs no route and that node cannot withdraw it.
     ///
     /// @param right null if any claim is better
     @Nullable PeerClaim betterTentative(IpPrefix prefix, @Nullable Right right) {

@@ -4,9 +4,10 @@ package warren.cluster.address;
 import warren.cluster.node.Claim;
 import warren.cluster.node.NodeId;
 
-/// A node's right to a part of the overlay network. The smaller right is the better one: a claim
-/// beats a question, then the smaller Lamport counter wins, then the smaller node id. A wall clock
-/// would not do: a node could set it back to take another's addresses. Immutable.
+/// The priority of a node's claim to a part of the overlay network. The smaller value wins: an
+/// established claim beats a tentative one, then the smaller Lamport counter wins, then the smaller
+/// node id. A wall clock would not do: a node could set it back to take another's addresses.
+/// Immutable.
 public record Right(boolean asked, long lamport, NodeId node) implements Comparable<Right> {
     public static Right of(Claim claim, NodeId node) {
         return new Right(claim.asked(), claim.lamport(), node);

@@ -19,18 +19,18 @@ import warren.cluster.node.WireWriter;
 /// other node. Confined to the gossip loop.
 ///
 /// ```
-/// A -> B  SYNC_ROOT      the hash of all I know
-/// A <- B  SYNC_BUCKETS   mine differs: these are its 256 parts
-/// A -> B  SYNC_ENTRIES   what I have in the parts that differ, in short
-/// A <- B  GOSSIP         what you lack, or have older
-/// A <- B  SYNC_WANT      what I lack, or have older
-/// A -> B  GOSSIP         that
+/// A -> B  SYNC_ROOT      the root hash of A's member table
+/// A <- B  SYNC_BUCKETS   B's root differs: its 256 bucket hashes
+/// A -> B  SYNC_ENTRIES   A's entries in the buckets that differ, summarised
+/// A <- B  GOSSIP         records and states that A lacks or has in an older version
+/// A <- B  SYNC_WANT      the ids of those that B lacks or has in an older version
+/// A -> B  GOSSIP         the requested records
 /// ```
 final class AntiEntropy {
     /// The result of a comparison.
     ///
-    /// @param nodes whose records the other node needs
-    /// @param wanted whose records this node needs
+    /// @param nodes the nodes whose records the peer needs
+    /// @param wanted the nodes whose records this node needs
     /// @param states states that the other node should learn
     record Differences(Deque<NodeId> nodes, List<NodeId> wanted, List<byte[]> states) {
         Differences() {
@@ -67,11 +67,11 @@ final class AntiEntropy {
     }
 
     void start(long nowNanos) {
-        next(nowNanos + random.nextLong(GossipLayout.SYNC_INTERVAL));
+        schedule(nowNanos + random.nextLong(GossipLayout.SYNC_INTERVAL));
     }
 
     /// Compares with one node now.
-    void with(MemberEntry entry, long nowNanos) {
+    void syncWith(MemberEntry entry, long nowNanos) {
         sendRoots(entry, tree.nameRoot(), nowNanos);
     }
 
@@ -111,13 +111,13 @@ final class AntiEntropy {
         }
         if (body.length() > 0) {
             sender.sendSync(from, GossipLayout.SYNC_ENTRIES, body, nowNanos);
-            again(nowNanos);
+            resyncSoon(nowNanos);
         }
     }
 
     /// Compares with another node soon: there were differences.
-    void again(long nowNanos) {
-        next(nowNanos + GossipLayout.SYNC_AGAIN + random.nextLong(GossipLayout.SYNC_AGAIN));
+    void resyncSoon(long nowNanos) {
+        schedule(nowNanos + GossipLayout.RESYNC_DELAY + random.nextLong(GossipLayout.RESYNC_DELAY));
     }
 
     void onEntries(MemberEntry from, List<Bucket> buckets, long nowNanos) {
@@ -133,13 +133,13 @@ final class AntiEntropy {
 
     /// Compares another node's buckets with ours, applies its states and notes the differences.
     void compare(MemberEntry from, List<Bucket> buckets, Differences found, long nowNanos) {
-        List<Entry> doubtful = new ArrayList<>();
+        List<Entry> conflicting = new ArrayList<>();
         for (Bucket bucket : buckets) {
             Set<NodeId> listed = new HashSet<>();
             for (Entry theirs : bucket.entries()) {
                 listed.add(theirs.id());
                 if (!compare(from, theirs, found, nowNanos)) {
-                    doubtful.add(theirs);
+                    conflicting.add(theirs);
                 }
             }
             for (Entry mine : tree.bucket(bucket.number()).entries()) {
@@ -148,14 +148,14 @@ final class AntiEntropy {
                 }
             }
         }
-        if (doubtful.size() >= GossipLayout.ROLL_CALL_AT
-                && doubtful.size() > table.suspects().size()
-                && table.isCalm(nowNanos) // a partition that has just begun looks similar
+        if (conflicting.size() >= GossipLayout.ROLL_CALL_AT
+                && conflicting.size() > table.suspects().size()
+                && table.hasNoRecentDeath(nowNanos) // a partition that has just begun looks similar
                 && rollCalls.call(nowNanos)) {
-            return; // a partition has ended: let every node answer for itself
+            return; // a partition has healed: every node refutes for itself
         }
-        for (Entry theirs : doubtful) {
-            dispute(from, theirs, found, nowNanos);
+        for (Entry theirs : conflicting) {
+            mergeState(from, theirs, found, nowNanos);
         }
     }
 
@@ -210,10 +210,10 @@ final class AntiEntropy {
                     return false;
                 }
                 if (isOneOfEach(mine, theirs, MemberState.DEAD, MemberState.SUSPECT)) {
-                    return true; // a node that suspects it will find out by itself
+                    return true; // a node that suspects it will time it out itself
                 }
             }
-            dispute(from, theirs, found, nowNanos);
+            mergeState(from, theirs, found, nowNanos);
             return true;
         }
         if (bySequence >= 0) {
@@ -231,7 +231,7 @@ final class AntiEntropy {
             MemberEntry from, MemberEntry known, Entry theirs, Differences found, long nowNanos) {
         int bySequence = Long.compareUnsigned(known.record.sequence(), theirs.sequence());
         if (bySequence == 0 && known.record.tag() == theirs.tag()) {
-            take(from, theirs, nowNanos);
+            applyState(from, theirs, nowNanos);
             if (known.state == MemberState.FORGOTTEN) {
                 found.states.add(GossipUpdate.state(known, self.id));
             }
@@ -251,15 +251,15 @@ final class AntiEntropy {
 
     /// Applies the other node's view of a node whose record both have, and notes what it should
     /// learn.
-    private void dispute(MemberEntry from, Entry theirs, Differences found, long nowNanos) {
-        take(from, theirs, nowNanos);
+    private void mergeState(MemberEntry from, Entry theirs, Differences found, long nowNanos) {
+        applyState(from, theirs, nowNanos);
         MemberEntry mine = tree.get(theirs.id());
         if (mine != null && isNewer(mine, theirs)) {
             found.states.add(GossipUpdate.state(mine, self.id));
         }
     }
 
-    private void take(MemberEntry from, Entry theirs, long nowNanos) {
+    private void applyState(MemberEntry from, Entry theirs, long nowNanos) {
         table.apply(
                 new GossipUpdate.State(
                         theirs.id(),
@@ -270,7 +270,7 @@ final class AntiEntropy {
                 nowNanos);
     }
 
-    /// Whether the other node should learn my state: it has a later incarnation, or the node is
+    /// Whether the other node should learn our view: it has a later incarnation, or the node is
     /// dead here.
     private static boolean isNewer(MemberEntry mine, Entry theirs) {
         return mine.incarnation != theirs.incarnation()
@@ -278,25 +278,25 @@ final class AntiEntropy {
                 : mine.state == MemberState.DEAD && theirs.state() != MemberState.DEAD;
     }
 
-    private void next(long atNanos) {
+    private void schedule(long atNanos) {
         nextNanos = atNanos;
         timers.at(atNanos, (now, _) -> tick(now));
     }
 
     private void tick(long nowNanos) {
         if (nextNanos - nowNanos > 0 || table.isLeaving()) {
-            return; // postponed, or over
+            return; // postponed, or leaving
         }
         long jitter = random.nextLong(GossipLayout.SYNC_INTERVAL / 5);
-        next(nowNanos + GossipLayout.SYNC_INTERVAL - jitter / 2);
-        MemberEntry peer = choose();
+        schedule(nowNanos + GossipLayout.SYNC_INTERVAL - jitter / 2);
+        MemberEntry peer = choosePeer();
         if (peer != null) {
-            with(peer, nowNanos);
+            syncWith(peer, nowNanos);
         }
     }
 
-    /// Usually a peer of the ring, whose session is warm; sometimes any node.
-    private @Nullable MemberEntry choose() {
+    /// Usually a peer of the ring, which already has a WireGuard session; sometimes any node.
+    private @Nullable MemberEntry choosePeer() {
         List<MemberEntry> ring = new ArrayList<>(roster.ring());
         ring.removeIf(entry -> entry.state != MemberState.ALIVE);
         return random.nextInt(4) == 0 || ring.isEmpty()

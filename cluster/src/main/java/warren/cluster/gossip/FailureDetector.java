@@ -17,12 +17,13 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
 
-/// The failure detector: probes one peer of the ring each second, first directly and then through
-/// helpers. Probes the dead too, but slowly. Confined to the gossip loop.
+/// The failure detector: probes one peer of the ring each second, first directly and then
+/// indirectly, through other peers. Probes dead nodes too, at a low rate. Confined to the gossip
+/// loop.
 final class FailureDetector {
-    /// If only helpers get answers from a peer, it may have evicted this node. The join exchange
-    /// tells, so we ask after two such pings in a row, and then after every fourth.
-    private static final int MISSED = 4;
+    /// If a peer answers only indirect probes, it may have evicted this node. A join exchange
+    /// reveals that, so we request one after two such probes in a row, and then after every fourth.
+    private static final int MISSES_PER_RECOVERY = 4;
 
     private record Relay(MemberEntry origin, int number) {}
 
@@ -63,13 +64,13 @@ final class FailureDetector {
         timers.at(nowNanos + random.nextLong(GossipLayout.DEAD_PROBE_INTERVAL), this::probeDead);
     }
 
-    /// Sends a ping without waiting for the answer, to open the path and to exchange news.
-    void greet(MemberEntry entry) {
+    /// Sends a ping without waiting for the answer, to open the path and to exchange updates.
+    void ping(MemberEntry entry) {
         entry.link().pingSent(timers.now());
         sender.sendWithUpdates(entry, GossipLayout.PING, ++lastNumber, new WireWriter(64));
     }
 
-    /// Tells a node how we see it, so that it can refute. Not more often than needed.
+    /// Sends a node our view of its state, so that it can refute. Rate-limited.
     void notifyState(MemberEntry entry, long nowNanos) {
         if (entry.link().mayNotify(nowNanos)) {
             WireWriter body = new WireWriter(64);
@@ -95,7 +96,7 @@ final class FailureDetector {
             if (target == from) {
                 from.link().missed = 0;
                 from.link().roundTripNanos = nowNanos - ping.sentNanos;
-            } else if (++target.link().missed % MISSED == 2) {
+            } else if (++target.link().missed % MISSES_PER_RECOVERY == 2) {
                 outbox.on(new GossipEvent.RecoveryDue(target.record));
             }
             return;
@@ -135,7 +136,7 @@ final class FailureDetector {
         } else if (!suspects.isEmpty()) {
             MemberEntry suspect = suspects.get(random.nextInt(suspects.size()));
             if (suspect != target) {
-                greet(suspect);
+                ping(suspect);
             }
         }
     }
@@ -145,7 +146,7 @@ final class FailureDetector {
     private @Nullable MemberEntry unconfirmed() {
         for (MemberEntry entry : roster.ring()) {
             Suspicion suspicion = entry.suspicion;
-            if (entry.hasGoneSilent() && suspicion != null && suspicion.isNewsFrom(self)) {
+            if (entry.hasGoneSilent() && suspicion != null && suspicion.wouldConfirm(self)) {
                 return entry;
             }
         }
@@ -174,12 +175,12 @@ final class FailureDetector {
     /// it.
     private @Nullable MemberEntry overdue(long nowNanos) {
         List<MemberEntry> ring = roster.ring();
-        long most = ring.size() * GossipLayout.PROBE_INTERVAL + GossipLayout.OVERDUE;
+        long limitNanos = ring.size() * GossipLayout.PROBE_INTERVAL + GossipLayout.OVERDUE;
         for (MemberEntry entry : ring) {
             PeerLink link = entry.link();
             if (link.pings
                     && entry.state == MemberState.ALIVE
-                    && nowNanos - link.pingedNanos > most) {
+                    && nowNanos - link.pingedNanos > limitNanos) {
                 link.pings = false; // until it pings again
                 return entry;
             }
@@ -192,36 +193,37 @@ final class FailureDetector {
         probes.put(number, new Ping(target, nowNanos));
         target.link().pingSent(nowNanos);
         long timeout = GossipLayout.PROBE_TIMEOUT * (1 + table.health());
-        timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> askHelpers(number));
-        timers.at(nowNanos + timeout, (now, late) -> giveUp(number, now, late));
+        timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> probeIndirectly(number));
+        timers.at(nowNanos + timeout, (now, late) -> onProbeTimeout(number, now, late));
         sender.sendWithUpdates(target, GossipLayout.PING, number, new WireWriter(64));
     }
 
-    private void askHelpers(int number) {
+    private void probeIndirectly(int number) {
         Ping ping = probes.get(number);
         MemberEntry target = ping == null ? null : ping.target;
         if (target == null || isGone(target)) {
             return;
         }
         List<MemberEntry> ring = roster.ring();
-        for (MemberEntry helper : Roster.some(GossipLayout.HELPERS, ring, target, random)) {
+        for (MemberEntry helper :
+                Roster.sample(GossipLayout.INDIRECT_PROBES, ring, target, random)) {
             WireWriter body = new WireWriter(64).put(target.id);
             sender.sendWithUpdates(helper, GossipLayout.PING_REQUEST, number, body);
         }
     }
 
-    private void giveUp(int number, long nowNanos, long lateNanos) {
+    private void onProbeTimeout(int number, long nowNanos, long lateNanos) {
         Ping ping = probes.remove(number);
         MemberEntry target = ping == null ? null : ping.target;
-        if (target == null || lateNanos > GossipLayout.LATE || isGone(target)) {
+        if (target == null || lateNanos > GossipLayout.STALL_THRESHOLD || isGone(target)) {
             return;
         }
-        // otherwise the others miss it too, and we are not to blame
+        // A failed probe of a node that is already suspect says nothing about our own health.
         if (target.state == MemberState.ALIVE) {
             table.degradeHealth();
         }
-        boolean young = nowNanos - target.sinceNanos < GossipLayout.GRACE;
-        if (target.isPresent() && !(young && target.state == MemberState.ALIVE)) {
+        boolean inGracePeriod = nowNanos - target.sinceNanos < GossipLayout.GRACE;
+        if (target.isPresent() && !(inGracePeriod && target.state == MemberState.ALIVE)) {
             table.suspect(target, nowNanos);
         }
     }
@@ -242,7 +244,7 @@ final class FailureDetector {
         timers.at(nowNanos + (long) (interval * share), this::probeDead);
         MemberEntry dead = roster.any(MemberState.DEAD, random);
         if (dead != null) {
-            greet(dead);
+            ping(dead);
         }
     }
 }

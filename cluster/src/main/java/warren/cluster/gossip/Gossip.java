@@ -34,16 +34,16 @@ import warren.net.IpAddress;
 /// creates the parts that do the work. Confined to the gossip loop. It sends and reports everything
 /// through the [Outbox], during a call.
 public final class Gossip {
-    /// The UDP port on node addresses, inside the tunnel. Below 1024, so that no user of a node but
-    /// root speaks for it, or takes the port while the agent is down.
+    /// The UDP port on node addresses, inside the tunnel. Below 1024, so that only root can send as
+    /// the node, or bind the port while the agent is down.
     public static final int PORT = 821;
 
     /// The longest datagram sent or accepted: with 80 bytes of WireGuard and 48 of inner headers
     /// it fits an underlay of 1280 bytes.
     public static final int MAX_DATAGRAM = 1100;
 
-    /// Takes datagrams and events. [Gossip]'s methods call it on their own thread; it must not call
-    /// methods of [Gossip] that change anything.
+    /// Receives outgoing datagrams and events. [Gossip]'s methods call it on their own thread; it
+    /// must not call methods of [Gossip] that change anything.
     public interface Outbox {
         /// Sends `payload` by UDP from our node address to `address`, port [#PORT]. The receiver
         /// owns the array. Best effort: a failed send is a lost datagram.
@@ -123,7 +123,7 @@ public final class Gossip {
         parts.memberImport.learn(nodes, nowNanos);
     }
 
-    /// Adds a newcomer that a join exchange let in. Exchanges take seconds, so it is ignored if the
+    /// Adds a node that a join exchange accepted. Exchanges take seconds, so it is ignored if the
     /// secret it proved has been replaced since, or if it was evicted.
     public void admit(KnownNode joiner, int tag, long nowNanos) {
         NodeId id = joiner.record().id();
@@ -133,7 +133,7 @@ public final class Gossip {
     }
 
     /// Restores the nodes that a restarted node had on disk. Nodes that left stay so; all others
-    /// count as unheard until they speak, whatever their state was.
+    /// count as unheard until a datagram arrives from them, whatever their state was.
     public void restore(List<KnownNode> nodes, long nowNanos) {
         timers.begin(nowNanos);
         parts.memberImport.restore(nodes, nowNanos);
@@ -164,19 +164,19 @@ public final class Gossip {
     /// Applies a member's answer to our join exchange.
     public void welcomed(JoinStep.Joined joined, long nowNanos) {
         timers.begin(nowNanos);
-        parts.secrets.met(joined, nowNanos);
+        parts.secrets.onJoined(joined, nowNanos);
     }
 
-    /// Draws the next epoch from `fresh`, 32 bytes of a cryptographically strong generator, which
-    /// the caller wipes. [GossipEvent.EpochsChanged] follows at once.
+    /// Generates the next epoch from `fresh`, 32 bytes of a cryptographically strong generator,
+    /// which the caller wipes. [GossipEvent.EpochsChanged] follows at once.
     public void rotate(byte[] fresh, long nowNanos) {
         timers.begin(nowNanos);
         parts.secrets.rotate(fresh, identity, List.of());
     }
 
-    /// Evicts a node for ever, and draws the next epoch, which that node will not know.
+    /// Evicts a node permanently, and generates the next epoch, which that node will not know.
     ///
-    /// @param name the node's name, for people
+    /// @param name the node's name, for display
     public void evict(NodeId id, String name, byte[] fresh, long nowNanos) {
         timers.begin(nowNanos);
         if (id.equals(self.id)) {
@@ -185,13 +185,13 @@ public final class Gossip {
         parts.secrets.rotate(fresh, identity, List.of(Eviction.sign(id, name, identity, cluster)));
     }
 
-    /// Removes a dead node from every node's list. If it speaks again, it comes back.
+    /// Removes a dead node from every node's list. It returns if it sends again.
     ///
     /// @return false if it is not dead, or not known
     public boolean forget(NodeId id, long nowNanos) {
         timers.begin(nowNanos);
         MemberEntry entry = roster.get(id);
-        return entry != null && parts.table.hide(entry, nowNanos);
+        return entry != null && parts.table.markForgotten(entry, nowNanos);
     }
 
     /// The secrets held, newest first, with the statements that made them valid.
@@ -240,17 +240,17 @@ public final class Gossip {
         parts.secrets.startAnnouncing(nowNanos);
     }
 
-    /// Spreads the names of this node's containers, in the place of those before. If they do not
-    /// all fit, the first ones are kept.
+    /// Spreads the names of this node's containers, replacing the previous ones. If they do not all
+    /// fit, the first ones are kept.
     ///
-    /// @return how many there is no room for
+    /// @return the number of names that did not fit
     public int publishNames(Collection<NamedAddress> own, long nowNanos) {
         timers.begin(nowNanos);
         return parts.names.publish(own, nowNanos);
     }
 
-    /// What each other node calls its containers. Whether it owns their addresses is for the caller
-    /// to find out.
+    /// The container names of each other node. The caller must check that the node owns the
+    /// addresses.
     public Map<NodeId, List<NamedAddress>> names() {
         return parts.names.all();
     }
@@ -271,7 +271,7 @@ public final class Gossip {
         parts.networks.onEntries(null, List.of(entry), nowNanos);
     }
 
-    /// @param from the source address: a node address, which the tunnel vouches for
+    /// @param from the source address: a node address, which the tunnel has authenticated
     /// @param payload not kept
     public void onDatagram(IpAddress from, byte[] payload, long nowNanos) {
         timers.begin(nowNanos);
@@ -293,7 +293,7 @@ public final class Gossip {
     }
 
     /// Tells the others that this node leaves. The owner keeps calling [#onTimer] for a second or
-    /// two, so that the news gets out, and then stops.
+    /// two, so that the update spreads, and then stops.
     public void leave(long nowNanos) {
         timers.begin(nowNanos);
         parts.table.publish(NodeRecord.sign(self.record.content().farewell(), identity, cluster));

@@ -41,7 +41,7 @@ sealed interface GossipDatagram {
 
     record Updates(List<GossipUpdate> updates) implements GossipDatagram {}
 
-    /// @param names the hash of all names; null from a node that does not know of names
+    /// @param names the hash of all names; null from a node whose release has no name support
     record SyncRoot(long root, @Nullable Long names) implements GossipDatagram {}
 
     @SuppressWarnings("ArrayRecordComponent") // compared bucket by bucket, never as a record
@@ -54,7 +54,7 @@ sealed interface GossipDatagram {
     @SuppressWarnings("ArrayRecordComponent") // compared bucket by bucket, never as a record
     record NameBuckets(int[] buckets) implements GossipDatagram {}
 
-    /// What the sender has of all nodes in some buckets, also of those without names.
+    /// The sender's page versions for every node in some buckets, including nodes without names.
     record NameOffers(List<GossipUpdate> offers) implements GossipDatagram {}
 
     record NameWant(List<PageId> pages) implements GossipDatagram {}

@@ -46,8 +46,8 @@ public sealed interface GossipEvent {
     /// @param under the tag of a secret that both hold
     record SecretDue(NodeRecord holder, int under) implements GossipEvent {}
 
-    /// Two halves of the cluster evicted one node each. Some node must draw a secret that neither
-    /// evicted node has: call [Gossip#rotate].
+    /// The two sides of a partition each evicted a node. Some node must generate a secret that
+    /// neither evicted node has: call [Gossip#rotate].
     record RotationDue() implements GossipEvent {}
 
     /// Try the join exchange on the underlay, with `target`, which is dead or unheard, or if that

@@ -59,7 +59,7 @@ final class GossipLayout {
     static final int BUCKET_ENTRIES =
             (Gossip.MAX_DATAGRAM - HEADER_LENGTH - MAC_LENGTH - 2) / ENTRY_LENGTH;
 
-    // Our choices
+    // Implementation constants
 
     static final long MILLISECOND = 1_000_000L;
     static final long SECOND = 1000 * MILLISECOND;
@@ -70,7 +70,7 @@ final class GossipLayout {
     static final long OVERDUE = SECOND;
 
     static final long PROBE_TIMEOUT = SECOND;
-    static final int HELPERS = 3;
+    static final int INDIRECT_PROBES = 3;
     static final int RING_PEERS = 12;
     static final int MAX_HEALTH = 8;
 
@@ -80,7 +80,7 @@ final class GossipLayout {
     static final long SUSPICION_STEP = SECOND;
 
     /// The factor by which a suspicion lasts longer while only one node suspects.
-    static final double SUSPICION_ALONE = 1.5;
+    static final double UNCONFIRMED_FACTOR = 1.5;
 
     static final int CONFIRMATIONS = 3;
     static final long EXPIRY_INTERVAL = 100 * MILLISECOND;
@@ -89,9 +89,9 @@ final class GossipLayout {
     static final long GOSSIP_DELAY = 20 * MILLISECOND;
     static final int GOSSIP_FANOUT = 3;
     static final int RETRANSMIT = 4;
-    static final int RETRANSMIT_LEAST = 8;
+    static final int RETRANSMIT_MIN = 8;
 
-    /// More rumours than fit into a datagram.
+    /// The threshold for a rumour storm: more rumours than fit into a datagram.
     static final int STORM = 64;
 
     static final int STORM_RETRANSMIT = 6;
@@ -102,17 +102,16 @@ final class GossipLayout {
 
     static final long REPUBLISH_INTERVAL = SECOND;
 
-    /// If another node sees this many nodes alive that are dead here, all nodes are called to
-    /// answer.
+    /// If another node sees this many nodes alive that are dead here, this node starts a roll call.
     static final int ROLL_CALL_AT = 4;
 
     /// For this long after a death, we do not conclude that a partition has ended. When half of the
     /// cluster is cut off, each node finds those nodes dead one by one, in its own time.
-    static final long CALM = 5 * SECOND;
+    static final long DEATH_HOLD_DOWN = 5 * SECOND;
 
     static final long ROLL_CALL_INTERVAL = 60 * SECOND;
 
-    /// A longer list of nodes is somebody's whole knowledge, not news.
+    /// A longer list of nodes is a full member table, and is not spread as rumours.
     static final int MAX_RUMOURED_NODES = 16;
 
     /// The delay between a node's new record and our first ping: the owner must install the peer
@@ -121,12 +120,12 @@ final class GossipLayout {
 
     static final long SECOND_SYNC_DELAY = 500 * MILLISECOND;
 
-    /// For this long, our own failed probes do not make a new node suspect: WireGuard may be at its
-    /// second try.
+    /// For this long, our own failed probes do not make a new node suspect: WireGuard may be
+    /// retrying its handshake.
     static final long GRACE = 6 * SECOND;
 
     static final long SYNC_INTERVAL = 10 * SECOND;
-    static final long SYNC_AGAIN = SECOND;
+    static final long RESYNC_DELAY = SECOND;
     static final int SYNC_DATAGRAMS = 16;
     static final int BUDGET = 64;
     static final long BUDGET_INTERVAL = 50 * MILLISECOND;
@@ -157,7 +156,7 @@ final class GossipLayout {
     static final long PAGE_TIMEOUT = 500 * MILLISECOND;
 
     /// How many pages we wait for at once.
-    static final int MAX_AWAITED = 4096;
+    static final int MAX_PENDING_PAGES = 4096;
 
     /// The pages kept of all nodes together: 16 MiB.
     static final int MAX_PAGES = 16384;
@@ -166,18 +165,20 @@ final class GossipLayout {
     static final long NOTIFY_INTERVAL = 500 * MILLISECOND;
     static final int MAX_RELAYS = 256;
 
-    static final long ALONE_FIRST = 15 * SECOND;
+    static final long FIRST_RECOVERY_DELAY = 15 * SECOND;
 
-    /// Each second somebody answers a ping of ours, and about one other node pings us.
+    /// After this long without a datagram, a node counts as alone. Normally one ACK and about one
+    /// ping arrive each second.
     static final long SILENCE = 2 * SECOND;
 
     static final long RECOVERY_INTERVAL = 10 * SECOND;
 
-    /// If the loop runs this late, it was stopped (a suspended machine): others are not to blame.
-    static final long LATE = 2 * SECOND;
+    /// If the loop runs this late, it was stalled (a suspended machine), so its timeouts say
+    /// nothing about peers.
+    static final long STALL_THRESHOLD = 2 * SECOND;
 
     /// Nodes that left or were forgotten are dropped after three days. A node that was cut off for
-    /// longer, and so missed it, must join anew anyway.
+    /// longer, and so missed it, must rejoin anyway.
     static final long TOMBSTONE = 3 * 24 * 3600 * SECOND;
 
     private GossipLayout() {}

@@ -14,7 +14,7 @@ final class GossipParts {
     /// Passes [MemberTable]'s changes on.
     private final class Watcher implements MemberTable.Watcher {
         @Override
-        public void rumoured() {
+        public void rumourQueued() {
             rounds.schedule();
         }
 

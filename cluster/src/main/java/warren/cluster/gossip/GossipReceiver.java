@@ -69,8 +69,8 @@ final class GossipReceiver {
         }
         MemberEntry entry = sender(from);
         if (entry == null) {
-            boolean out = !from.isV4() && secrets.isEvicted(NodeId.of(from));
-            return out ? GossipDrop.EVICTED_SENDER : GossipDrop.UNKNOWN_SENDER;
+            boolean evicted = !from.isV4() && secrets.isEvicted(NodeId.of(from));
+            return evicted ? GossipDrop.EVICTED_SENDER : GossipDrop.UNKNOWN_SENDER;
         }
         WireReader in = new WireReader(payload, 0, payload.length - GossipLayout.MAC_LENGTH);
         Header header = Header.read(in);
@@ -105,7 +105,7 @@ final class GossipReceiver {
     }
 
     /// Handles a datagram of a member with another newest secret: it proves that the member is
-    /// there, and nothing else in it counts.
+    /// alive, and its body is ignored.
     private @Nullable GossipDrop onOutdated(MemberEntry from, Header header, long nowNanos) {
         if ((short) from.record.sequence() == (short) header.sequence()) {
             table.heard(from, header.incarnation(), nowNanos);
@@ -120,7 +120,7 @@ final class GossipReceiver {
         return null;
     }
 
-    /// @return whether the sender should be told how we see it
+    /// @return whether to send the sender our view of its state
     private boolean heard(MemberEntry from, Header header, long nowNanos) {
         short ahead = (short) (header.sequence() - from.record.sequence());
         if (ahead == 0) {
@@ -139,20 +139,20 @@ final class GossipReceiver {
     private @Nullable GossipDrop dispatch(
             MemberEntry from, int number, GossipDatagram datagram, long nowNanos) {
         switch (datagram) {
-            case GossipDatagram.Ping(List<GossipUpdate> news) -> {
-                updates.apply(from, news, nowNanos);
+            case GossipDatagram.Ping(List<GossipUpdate> received) -> {
+                updates.apply(from, received, nowNanos);
                 detector.onPing(from, number, nowNanos);
             }
-            case GossipDatagram.Ack(List<GossipUpdate> news) -> {
-                updates.apply(from, news, nowNanos);
+            case GossipDatagram.Ack(List<GossipUpdate> received) -> {
+                updates.apply(from, received, nowNanos);
                 detector.onAck(from, number, nowNanos);
             }
-            case GossipDatagram.PingRequest(NodeId target, List<GossipUpdate> news) -> {
-                updates.apply(from, news, nowNanos);
+            case GossipDatagram.PingRequest(NodeId target, List<GossipUpdate> received) -> {
+                updates.apply(from, received, nowNanos);
                 detector.onPingRequest(from, context.roster().get(target), number, nowNanos);
             }
-            case GossipDatagram.Updates(List<GossipUpdate> news) ->
-                    updates.apply(from, news, nowNanos);
+            case GossipDatagram.Updates(List<GossipUpdate> received) ->
+                    updates.apply(from, received, nowNanos);
             case GossipDatagram.SyncRoot(long root, Long nameRoot) -> {
                 antiEntropy.onRoot(from, root, nowNanos);
                 names.onRoot(from, nameRoot, nowNanos);

@@ -37,7 +37,7 @@ final class GossipRounds {
         peers = Math.max(GossipLayout.GOSSIP_FANOUT, peers);
         List<MemberEntry> ring = new ArrayList<>(roster.ring());
         ring.removeIf(entry -> entry.isNew || entry.hasGoneSilent());
-        for (MemberEntry peer : Roster.some(peers, ring, null, context.random())) {
+        for (MemberEntry peer : Roster.sample(peers, ring, null, context.random())) {
             if (!rumours.isEmpty()) {
                 WireWriter body = new WireWriter(Gossip.MAX_DATAGRAM);
                 context.sender().sendWithUpdates(peer, GossipLayout.GOSSIP, 0, body);

@@ -13,8 +13,8 @@ import warren.cluster.secret.PairKeys;
 import warren.wireguard.Blake2s;
 
 /// Header and MAC of gossip datagrams: keyed BLAKE2s under the pair's key, over both node ids and
-/// the datagram, so that nobody can send one back or pass it on. Confined to the gossip loop. Not
-/// final: simulations of thousands of nodes omit MACs.
+/// the datagram, so that a datagram cannot be reflected or redirected to another node. Confined to
+/// the gossip loop. Not final: simulations of thousands of nodes omit MACs.
 class GossipSeal {
     private final Identity identity;
     private final Blake2s blake = new Blake2s();
@@ -49,13 +49,13 @@ class GossipSeal {
         byte[] datagram = out.put(body).put(new byte[GossipLayout.MAC_LENGTH]).toBytes();
         byte[] mac = mac(to, tag, true, datagram);
         if (mac == null) {
-            throw new IllegalStateException("an tag that was just chosen");
+            throw new IllegalStateException("no secret for the chosen tag");
         }
         System.arraycopy(mac, 0, datagram, end, mac.length);
         return datagram;
     }
 
-    /// Null if the datagram is genuinely from `from`, else the reason to drop it.
+    /// Null if the datagram is authenticated as coming from `from`, else the reason to drop it.
     @Nullable GossipDrop check(MemberEntry from, GossipDatagram.Header header, byte[] datagram) {
         byte[] mac = mac(from, header.under(), false, datagram);
         if (mac == null) {

@@ -42,9 +42,9 @@ final class GossipSender {
         outbox.send(to.id, NodeAddress.of(cluster, to.id), datagram);
     }
 
-    /// Sends a datagram whose body ends in updates. If the receiver sees itself otherwise than we
-    /// do, it gets our view. Unless it is suspect, it also gets rumours: each is sent only a few
-    /// times.
+    /// Sends a datagram whose body ends in updates. If we do not consider the receiver alive, it
+    /// gets our view of its state. Unless it is suspect, it also gets rumours: each is sent only a
+    /// few times.
     void sendWithUpdates(MemberEntry to, int type, int number, WireWriter body) {
         addView(to, body);
         if (!to.hasGoneSilent()) {
@@ -53,9 +53,9 @@ final class GossipSender {
         send(to, type, number, body);
     }
 
-    /// Like [#sendWithUpdates], but for answers, whose time the other node chooses. Not every
-    /// answer
-    /// carries rumours: a node that asks often could use them up before anybody else gets them.
+    /// Like [#sendWithUpdates], but for replies, whose timing the peer controls. Not every reply
+    /// carries rumours: a peer that asks often could use up their retransmissions before other
+    /// nodes get them.
     void answer(MemberEntry to, int type, int number, long nowNanos) {
         WireWriter body = new WireWriter(64);
         addView(to, body);

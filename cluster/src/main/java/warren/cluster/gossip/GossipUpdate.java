@@ -29,21 +29,21 @@ sealed interface GossipUpdate {
     record State(NodeId about, MemberState state, long sequence, int incarnation, NodeId by)
             implements GossipUpdate {}
 
-    /// A claim about a node's state, with its record, which is parsed only if it is news.
+    /// A claim about a node's state, with its record, which is parsed only if it is newer.
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Node(NodeId about, MemberState state, int incarnation, byte[] record)
             implements GossipUpdate {}
 
-    /// Every node that receives this says that it is there.
+    /// Makes every receiver raise its incarnation, to announce that it is alive.
     record RollCall(NodeId caller, int number) implements GossipUpdate {}
 
-    /// The pages of a node's names that the sender has. Who lacks one asks for it.
+    /// The pages of a node's names that the sender has. A receiver requests those that it lacks.
     record Offer(NodeId about, List<PageNumber> pages) implements GossipUpdate {}
 
     /// A page and its sequence number.
     record PageNumber(int page, long sequence) {}
 
-    /// A page of names, which is parsed only if it is news.
+    /// A page of names, which is parsed only if it is newer.
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Page(byte[] bytes) implements GossipUpdate {}
 
@@ -140,7 +140,7 @@ sealed interface GossipUpdate {
                 case GossipLayout.UPDATE_OFFER -> readOffer(body, updates);
                 case GossipLayout.UPDATE_PAGE -> updates.add(new Page(body.take(body.remaining())));
                 default -> {
-                    // of a later version
+                    // an update kind of a later version
                 }
             }
         }
@@ -161,8 +161,8 @@ sealed interface GossipUpdate {
         long sequence = in.varint();
         long incarnation = in.varint();
         NodeId by = state == MemberState.SUSPECT ? in.id() : from;
-        boolean sound = in.isDone() && incarnation <= GossipLayout.MAX_INCARNATION;
-        if (sound && state != null && state != MemberState.LEFT) {
+        boolean valid = in.isDone() && incarnation <= GossipLayout.MAX_INCARNATION;
+        if (valid && state != null && state != MemberState.LEFT) {
             updates.add(new State(about, state, sequence, (int) incarnation, by));
         }
     }
@@ -172,11 +172,11 @@ sealed interface GossipUpdate {
         MemberState state = MemberState.of(in.u8());
         long incarnation = in.varint();
         byte[] record = in.take(in.remaining());
-        boolean sound =
+        boolean valid =
                 !in.failed()
                         && incarnation <= GossipLayout.MAX_INCARNATION
                         && record.length <= NodeRecord.MAX_LENGTH;
-        if (sound && state != null) {
+        if (valid && state != null) {
             updates.add(new Node(about, state, (int) incarnation, record));
         }
     }

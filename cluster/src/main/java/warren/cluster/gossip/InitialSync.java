@@ -26,21 +26,21 @@ final class InitialSync {
         this.antiEntropy = antiEntropy;
     }
 
-    /// Greets `entry` soon, together with all nodes met until then.
+    /// Pings and syncs with `entry` soon, in one batch with the other new nodes.
     void schedule(MemberEntry entry) {
         entry.isNew = true;
         if (!scheduled) {
             scheduled = true;
-            timers.at(timers.now() + GossipLayout.INITIAL_SYNC_DELAY, (at, _) -> greetNew(at));
+            timers.at(timers.now() + GossipLayout.INITIAL_SYNC_DELAY, (at, _) -> syncNew(at));
         }
     }
 
-    private void greetNew(long nowNanos) {
+    private void syncNew(long nowNanos) {
         scheduled = false;
         List<MemberEntry> later = new ArrayList<>();
         for (MemberEntry entry : roster.ring()) {
             if (entry.isNew && self.id.compareTo(entry.id) < 0) {
-                greet(entry, nowNanos);
+                sync(entry, nowNanos);
             } else if (entry.isNew) {
                 later.add(entry);
             }
@@ -49,14 +49,14 @@ final class InitialSync {
         if (!later.isEmpty()) {
             timers.at(
                     nowNanos + GossipLayout.SECOND_SYNC_DELAY,
-                    (at, _) -> later.forEach(entry -> greet(entry, at)));
+                    (at, _) -> later.forEach(entry -> sync(entry, at)));
         }
     }
 
-    private void greet(MemberEntry entry, long nowNanos) {
+    private void sync(MemberEntry entry, long nowNanos) {
         if (entry.isPresent()) {
-            detector.greet(entry);
-            antiEntropy.with(entry, nowNanos);
+            detector.ping(entry);
+            antiEntropy.syncWith(entry, nowNanos);
         }
     }
 }

@@ -12,9 +12,9 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 
-/// The gossip loop's data about a node, this one included. Forty bytes for each of thousands; more
-/// only for nodes it talks with ([PeerLink]) and for suspects ([Suspicion]). Confined to the gossip
-/// loop; only [MemberTable] changes state and incarnation.
+/// The gossip loop's data about a node, this one included. Forty bytes, because there may be
+/// thousands; more only for nodes it talks with ([PeerLink]) and for suspects ([Suspicion]).
+/// Confined to the gossip loop; only [MemberTable] changes state and incarnation.
 final class MemberEntry {
     final NodeId id;
 
@@ -34,7 +34,7 @@ final class MemberEntry {
     /// The pages of its names, by number; only [NameExchange] changes them.
     List<NamePage> names = List.of();
 
-    /// Whether we have just met it and must greet it if it is on the ring.
+    /// Whether it has just appeared and awaits [InitialSync].
     boolean isNew;
 
     long sinceNanos;
@@ -57,8 +57,8 @@ final class MemberEntry {
         return state == MemberState.ALIVE || state == MemberState.SUSPECT;
     }
 
-    /// Whether it was heard before and does not answer now, so that news sent to it may be lost. A
-    /// node that was never heard is not doubted.
+    /// Whether it was heard before and does not answer now, so that rumours sent to it may be lost.
+    /// False for a node that was never heard.
     boolean hasGoneSilent() {
         return state == MemberState.SUSPECT && incarnation > 0;
     }

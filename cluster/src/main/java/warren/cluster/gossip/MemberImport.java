@@ -22,25 +22,24 @@ final class MemberImport {
 
     /// Adds the nodes that a holder of our newest secret sent.
     void learn(List<KnownNode> nodes, long nowNanos) {
-        boolean isNews =
-                nodes.size()
-                        <= GossipLayout.MAX_RUMOURED_NODES; // a longer list is what everyone knows
+        boolean forward =
+                nodes.size() <= GossipLayout.MAX_RUMOURED_NODES; // a full table is not spread
         int contradicted = 0;
         for (KnownNode node : nodes) {
-            boolean doubtful = isSeenOtherwise(node);
-            contradicted += doubtful ? 1 : 0;
+            boolean conflicting = contradictsLocalState(node);
+            contradicted += conflicting ? 1 : 0;
             table.learn(
-                    doubtful && !isNews ? KnownNode.unheard(node.record()) : node,
+                    conflicting && !forward ? KnownNode.unheard(node.record()) : node,
                     self.id,
-                    isNews,
+                    forward,
                     nowNanos);
         }
-        if (!isNews && contradicted >= GossipLayout.ROLL_CALL_AT) {
+        if (!forward && contradicted >= GossipLayout.ROLL_CALL_AT) {
             rollCalls.call(nowNanos); // the answer came from the other side of a partition
         }
     }
 
-    private boolean isSeenOtherwise(KnownNode node) {
+    private boolean contradictsLocalState(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
         return node.state() == MemberState.DEAD
                 && known != null

@@ -30,22 +30,22 @@ import warren.cluster.node.RecordJudge.Offer;
 /// | FORGOTTEN | > ALIVE | > SUSPECT   | > SUSPECT   | > later         | LEFT               |
 /// | LEFT      |         |             |             |                 |                    |
 ///
-/// Each node declares others dead only for itself, when its own suspicion has run out. So one liar,
-/// or one node that is cut off from all others, declares nobody dead. A node is forgotten if it was
-/// dead and a member removed it from the lists. If a claim says so of a node that is not dead here,
-/// it counts as one more suspicion, and the node becomes FORGOTTEN when the suspicion runs out. A
-/// node has left if it signed that it leaves; only a newer record of its own brings it back.
+/// Each node declares others dead only for itself, when its own suspicion has run out. So neither a
+/// hostile node nor a partitioned one can make others declare a node dead. A node is forgotten if
+/// it was dead and a member removed it from the lists. If a claim says so of a node that is not
+/// dead here, it counts as one more suspicion, and the node becomes FORGOTTEN when the suspicion
+/// runs out. A node has left if it signed a record that announces its departure; only a newer
+/// record of its own brings it back.
 final class MemberTable {
     /// Learns of changes, from within the call that makes them.
     interface Watcher {
         /// There are rumours to spread.
-        void rumoured();
+        void rumourQueued();
 
         /// Whether an unknown node may be added.
         boolean admits(NodeId id);
 
-        /// A node that is said to be alive was met for the first time, or has come back from the
-        /// dead.
+        /// A node that is reported alive is new, or was dead, forgotten or had left.
         void appeared(MemberEntry entry);
     }
 
@@ -61,8 +61,8 @@ final class MemberTable {
 
     private final List<MemberEntry> suspects = new ArrayList<>();
 
-    /// The suspects whose time may run out, by step. If a deadline has moved, the suspect is listed
-    /// at both steps.
+    /// The suspects whose suspicion may expire, by timer step. If a deadline has moved, the suspect
+    /// is listed at both steps.
     private final Map<Long, List<MemberEntry>> expiring = new HashMap<>();
 
     private boolean died;
@@ -89,7 +89,7 @@ final class MemberTable {
     }
 
     /// Lifeguard's local health: 0 is healthy. More means that our own probes fail more often than
-    /// they should, so we judge others more slowly.
+    /// they should, so our probe intervals and timeouts grow.
     int health() {
         return health;
     }
@@ -108,8 +108,8 @@ final class MemberTable {
     }
 
     /// Whether no node has been declared dead here lately.
-    boolean isCalm(long nowNanos) {
-        return !died || nowNanos - diedNanos >= GossipLayout.CALM;
+    boolean hasNoRecentDeath(long nowNanos) {
+        return !died || nowNanos - diedNanos >= GossipLayout.DEATH_HOLD_DOWN;
     }
 
     /// Spreads our own record.
@@ -119,19 +119,19 @@ final class MemberTable {
         self.state = newer.content().leaving() ? MemberState.LEFT : MemberState.ALIVE;
         tree.changed(self.id);
         rumours.spreadRecord(self);
-        watcher.rumoured();
+        watcher.rumourQueued();
     }
 
-    /// Raises our incarnation, to say again that this node is there.
-    void raise(long nowNanos) {
+    /// Raises our incarnation, to announce that this node is alive.
+    void raiseIncarnation(long nowNanos) {
         raiseAbove(self.incarnation, nowNanos);
     }
 
     /// Applies a node's state and record.
     ///
     /// @param by the node that reports it
-    /// @param isNews whether we should pass it on
-    void learn(KnownNode node, NodeId by, boolean isNews, long nowNanos) {
+    /// @param forward whether we should pass it on
+    void learn(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         NodeRecord record = node.record();
         if (record.id().equals(self.id)) {
             learnOwn(record);
@@ -145,12 +145,12 @@ final class MemberTable {
         boolean taken = verify(entry, record) == Offer.TAKEN;
         if (entry == null) {
             if (taken && !record.content().leaving() && makeRoom()) {
-                add(node, by, isNews, nowNanos);
+                add(node, by, forward, nowNanos);
             }
             return;
         }
         if (taken) {
-            replace(entry, node, by, isNews, nowNanos);
+            replace(entry, node, by, forward, nowNanos);
         } else {
             apply(entry, record.sequence(), node.state(), node.incarnation(), by, nowNanos);
         }
@@ -179,8 +179,9 @@ final class MemberTable {
         }
     }
 
-    /// Whether a claim's record is news here, judged only by its sequence number.
-    boolean isNews(GossipUpdate.Node node) {
+    /// Whether the update's record is new here, by its sequence number and bytes. Does not parse or
+    /// verify it.
+    boolean hasNewRecord(GossipUpdate.Node node) {
         MemberEntry entry = node.about().equals(self.id) ? self : roster.get(node.about());
         if (entry == null) {
             return true;
@@ -207,9 +208,9 @@ final class MemberTable {
         return claim.sequence() > entry.record.sequence();
     }
 
-    /// Applies a genuine datagram from `entry` itself, whose record is the one known here.
+    /// Applies an authenticated datagram from `entry` itself, whose record is the one known here.
     ///
-    /// @return whether to tell the node how we see it, because it sees itself otherwise
+    /// @return whether to send the node our view of its state, because its own differs
     boolean heard(MemberEntry entry, int claimed, long nowNanos) {
         applyAlive(entry, claimed, nowNanos);
         return entry.state != MemberState.ALIVE || claimed < entry.incarnation;
@@ -256,16 +257,16 @@ final class MemberTable {
             }
         } else if (claimed >= entry.incarnation) {
             entry.incarnation = claimed;
-            hide(entry, nowNanos);
+            markForgotten(entry, nowNanos);
         }
     }
 
     /// Removes a dead node from the lists, here and, by rumour, everywhere.
     ///
     /// @return false if it is not dead
-    boolean hide(MemberEntry entry, long nowNanos) {
+    boolean markForgotten(MemberEntry entry, long nowNanos) {
         if (entry.state == MemberState.DEAD) {
-            become(entry, MemberState.FORGOTTEN, nowNanos);
+            transition(entry, MemberState.FORGOTTEN, nowNanos);
             spread(entry);
         }
         return entry.state == MemberState.FORGOTTEN;
@@ -274,7 +275,7 @@ final class MemberTable {
     private void applyAlive(MemberEntry entry, int claimed, long nowNanos) {
         if (claimed > entry.incarnation && entry.state != MemberState.LEFT) {
             entry.incarnation = claimed;
-            become(entry, MemberState.ALIVE, nowNanos);
+            transition(entry, MemberState.ALIVE, nowNanos);
             spread(entry);
         }
     }
@@ -299,16 +300,16 @@ final class MemberTable {
                 }
             }
             case LEFT -> {
-                // it has left: nobody expects it to answer
+                // it has left, so no answer is expected
             }
         }
     }
 
     private void startSuspicion(MemberEntry entry, int claimed, NodeId by, long nowNanos) {
         entry.incarnation = claimed;
-        become(entry, MemberState.SUSPECT, nowNanos);
+        transition(entry, MemberState.SUSPECT, nowNanos);
         entry.sinceNanos = nowNanos;
-        await(entry, nowNanos).accuse(by);
+        startTimeout(entry, nowNanos).accuse(by);
         spread(entry);
     }
 
@@ -325,12 +326,12 @@ final class MemberTable {
         spreadUnlessStorm(entry);
     }
 
-    /// Starts a suspicion's timeout anew, without an accuser.
-    private Suspicion await(MemberEntry entry, long nowNanos) {
+    /// Restarts a suspicion's timeout, without an accuser.
+    private Suspicion startTimeout(MemberEntry entry, long nowNanos) {
         long deadline = nowNanos + Suspicion.timeoutNanos(roster.present(), 0);
         Suspicion suspicion = new Suspicion(deadline);
         Suspicion earlier = entry.suspicion;
-        suspicion.place = earlier == null ? suspects.size() : earlier.place;
+        suspicion.index = earlier == null ? suspects.size() : earlier.index;
         if (earlier == null) {
             suspects.add(entry);
         }
@@ -361,18 +362,18 @@ final class MemberTable {
         for (MemberEntry entry : due) {
             Suspicion suspicion = entry.suspicion;
             if (suspicion == null || suspicion.deadlineNanos - nowNanos > 0) {
-                continue; // refuted, or suspected anew
+                continue; // refuted, or suspected again
             }
-            if (lateNanos > GossipLayout.LATE) { // we were stopped, so nobody could refute
+            if (lateNanos > GossipLayout.STALL_THRESHOLD) { // we stalled, and missed any refutation
                 long again = nowNanos + Suspicion.timeoutNanos(roster.present(), 0);
                 expireAt(again, entry, suspicion);
             } else {
                 died = true;
                 diedNanos = nowNanos;
-                become(entry, MemberState.DEAD, nowNanos);
+                transition(entry, MemberState.DEAD, nowNanos);
                 spreadUnlessStorm(entry);
                 if (suspicion.forgotten) {
-                    hide(entry, nowNanos);
+                    markForgotten(entry, nowNanos);
                 }
             }
         }
@@ -386,8 +387,8 @@ final class MemberTable {
         entry.suspicion = null;
         MemberEntry last = suspects.removeLast();
         if (last != entry && last.suspicion != null) {
-            suspects.set(suspicion.place, last);
-            last.suspicion.place = suspicion.place;
+            suspects.set(suspicion.index, last);
+            last.suspicion.index = suspicion.index;
         }
     }
 
@@ -408,7 +409,7 @@ final class MemberTable {
     }
 
     /// If the table is full, drops the node that has been dead longest. So nodes that a hostile
-    /// member made up, which nobody ever reached, do not keep real nodes out.
+    /// member forged, which never answer, cannot displace real ones.
     private boolean makeRoom() {
         if (roster.size() < verifier.most()) {
             return true;
@@ -426,7 +427,7 @@ final class MemberTable {
         return oldest != null;
     }
 
-    private void add(KnownNode node, NodeId by, boolean isNews, long nowNanos) {
+    private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         MemberState state = node.state().isListed() ? node.state() : MemberState.SUSPECT;
         MemberEntry entry = new MemberEntry(node.record(), state, node.incarnation(), nowNanos);
         roster.add(entry);
@@ -437,39 +438,39 @@ final class MemberTable {
             watcher.appeared(entry);
         }
         if (state == MemberState.SUSPECT) {
-            Suspicion suspicion = await(entry, nowNanos);
+            Suspicion suspicion = startTimeout(entry, nowNanos);
             if (node.incarnation() > 0) {
                 suspicion.accuse(by);
             }
             suspicion.forgotten = node.state() == MemberState.FORGOTTEN;
         }
-        if (isNews && node.incarnation() > 0) {
+        if (forward && node.incarnation() > 0) {
             spreadRecord(entry);
         }
     }
 
     private void replace(
-            MemberEntry entry, KnownNode node, NodeId by, boolean isNews, long nowNanos) {
+            MemberEntry entry, KnownNode node, NodeId by, boolean forward, long nowNanos) {
         entry.record = node.record();
         entry.incarnation = 0;
         tree.changed(entry.id);
         outbox.on(new GossipEvent.RecordChanged(entry.record));
         if (entry.record.content().leaving()) {
-            become(entry, MemberState.LEFT, nowNanos);
+            transition(entry, MemberState.LEFT, nowNanos);
         } else {
             boolean stays = entry.state == node.state(); // forgotten again, after a restart
             if (!entry.state.isListed() && !stays) { // it has come back
-                become(entry, MemberState.SUSPECT, nowNanos);
-                await(entry, nowNanos);
+                transition(entry, MemberState.SUSPECT, nowNanos);
+                startTimeout(entry, nowNanos);
             }
             apply(entry, entry.record.sequence(), node.state(), node.incarnation(), by, nowNanos);
         }
-        if (isNews) {
+        if (forward) {
             spreadRecord(entry);
         }
     }
 
-    private void become(MemberEntry entry, MemberState next, long nowNanos) {
+    private void transition(MemberEntry entry, MemberState next, long nowNanos) {
         tree.changed(entry.id); // the incarnation may have changed even if the state has not
         MemberState last = entry.state;
         if (last == next) {
@@ -536,7 +537,7 @@ final class MemberTable {
         if (state == MemberState.SUSPECT) {
             degradeHealth();
         }
-        // An earlier life of ours said "alive" with a later incarnation.
+        // ALIVE with a later incarnation dates from before this node restarted.
         raiseAbove(state == MemberState.ALIVE ? claimed - 1 : claimed, nowNanos);
     }
 
@@ -544,9 +545,9 @@ final class MemberTable {
         self.incarnation = Math.min(GossipLayout.MAX_INCARNATION, claimed + 1);
         tree.changed(self.id);
         spread(self);
-        boolean lately =
+        boolean recently =
                 republished && nowNanos - republishedNanos < GossipLayout.REPUBLISH_INTERVAL;
-        if (self.incarnation > GossipLayout.HIGH_INCARNATION && !lately) {
+        if (self.incarnation > GossipLayout.HIGH_INCARNATION && !recently) {
             republished = true;
             republishedNanos = nowNanos;
             outbox.on(
@@ -557,11 +558,11 @@ final class MemberTable {
 
     private void spread(MemberEntry entry) {
         rumours.spreadState(entry);
-        watcher.rumoured();
+        watcher.rumourQueued();
     }
 
-    /// When half of a cluster is cut off, it is news that each node there is suspect. Confirmations
-    /// are not: all nodes find them out themselves.
+    /// When half of a cluster is cut off, only the first suspicion of each node is worth spreading.
+    /// Confirmations are not: every node reaches them itself.
     private void spreadUnlessStorm(MemberEntry entry) {
         if (Math.max(suspects.size(), rumours.size()) <= GossipLayout.STORM) {
             spread(entry);
@@ -570,6 +571,6 @@ final class MemberTable {
 
     private void spreadRecord(MemberEntry entry) {
         rumours.spreadRecord(entry);
-        watcher.rumoured();
+        watcher.rumourQueued();
     }
 }

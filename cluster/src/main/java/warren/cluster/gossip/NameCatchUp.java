@@ -51,7 +51,7 @@ final class NameCatchUp {
 
     private void compare(MemberEntry peer, long pause, long nowNanos) {
         if (isDone()) { // no confirmation is needed, so equal names need no answer
-            antiEntropy.with(peer, nowNanos);
+            antiEntropy.syncWith(peer, nowNanos);
             return;
         }
         antiEntropy.requestNameBuckets(peer, nowNanos);

@@ -18,18 +18,17 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
 
-/// Spreads what nodes call their containers. A new page is pushed at once along a broadcast tree.
-/// Rumours repair what the push missed: they offer a page in some twenty bytes, and a node that
-/// lacks it asks for it. Each comparison of [AntiEntropy] includes the names. Confined to the
-/// gossip loop.
+/// Replicates container names. A new page is pushed at once along a broadcast tree. Rumours repair
+/// what the push missed: they offer a page in some twenty bytes, and a node that lacks it asks for
+/// it. Each comparison of [AntiEntropy] includes the names. Confined to the gossip loop.
 ///
 /// ```
-/// A -> B  SYNC_ROOT      also the hash of all names
-/// A <- B  NAME_BUCKETS   mine differs: these are its 256 parts
-/// A -> B  NAME_OFFERS    which pages I have in the parts that differ
-/// A <- B  GOSSIP         what you lack, or have older
-/// A <- B  NAME_WANT      what I lack, or have older
-/// A -> B  GOSSIP         that
+/// A -> B  SYNC_ROOT      includes the root hash of A's name pages
+/// A <- B  NAME_BUCKETS   B's root differs: its 256 bucket hashes
+/// A -> B  NAME_OFFERS    A's page versions in the buckets that differ
+/// A <- B  GOSSIP         pages that A lacks or has in an older version
+/// A <- B  NAME_WANT      the ids of those that B lacks or has in an older version
+/// A -> B  GOSSIP         the requested pages
 /// ```
 final class NameExchange {
     private final MemberEntry self;
@@ -43,9 +42,9 @@ final class NameExchange {
     private final NameCatchUp catchUp;
 
     /// When we asked for a page that a rumour offered.
-    private final Map<PageId, Long> awaited = BoundedMap.byAge(GossipLayout.MAX_AWAITED);
+    private final Map<PageId, Long> pending = BoundedMap.byAge(GossipLayout.MAX_PENDING_PAGES);
 
-    /// At least as many pages as are kept.
+    /// An upper bound on the number of stored pages.
     private int pages;
 
     NameExchange(
@@ -97,7 +96,7 @@ final class NameExchange {
             if (entry == self) {
                 own.restore(page);
             } else if (entry != null && makeRoom()) {
-                keep(entry, page);
+                store(entry, page);
             }
         }
     }
@@ -114,7 +113,7 @@ final class NameExchange {
         catchUp.heard(from, nowNanos);
     }
 
-    /// @param root null from a node that does not know of names
+    /// @param root null from a node whose release has no name support
     void onRoot(MemberEntry from, @Nullable Long root, long nowNanos) {
         if (root != null && root != tree.nameRoot()) {
             WireWriter body = GossipDatagram.digest(tree.nameBuckets());
@@ -131,7 +130,7 @@ final class NameExchange {
         }
         if (!offers.isEmpty()) {
             context.sender().sendUpdates(from, GossipLayout.NAME_OFFERS, offers, nowNanos);
-            antiEntropy.again(nowNanos);
+            antiEntropy.resyncSoon(nowNanos);
         }
     }
 
@@ -182,7 +181,7 @@ final class NameExchange {
         context.sender().sendUpdates(from, found, nowNanos);
     }
 
-    /// Several peers offer the same news: only one is asked at a time.
+    /// Several peers may offer the same page: only one is asked at a time.
     void onOffer(MemberEntry from, GossipUpdate.Offer offer, long nowNanos) {
         MemberEntry entry = tree.get(offer.about());
         if (entry == null) {
@@ -190,9 +189,9 @@ final class NameExchange {
         }
         List<PageId> wanted = new ArrayList<>();
         for (PageId page : newer(entry, offer)) {
-            Long asked = awaited.get(page);
-            if (asked == null || nowNanos - asked >= GossipLayout.PAGE_TIMEOUT) {
-                awaited.put(page, nowNanos);
+            Long requestedNanos = pending.get(page);
+            if (requestedNanos == null || nowNanos - requestedNanos >= GossipLayout.PAGE_TIMEOUT) {
+                pending.put(page, nowNanos);
                 wanted.add(page);
             }
         }
@@ -209,12 +208,12 @@ final class NameExchange {
                 || !verifier.isGenuine(page, entry.record.identity())) {
             return;
         }
-        if (entry == self) { // of an earlier life
-            own.outrun(page);
+        if (entry == self) { // signed before a restart
+            own.supersede(page);
             signSoon(nowNanos);
         } else if (page(entry, page.number()) != null || makeRoom()) {
-            keep(entry, page);
-            if (awaited.remove(new PageId(page.node(), page.number())) != null || pushed) {
+            store(entry, page);
+            if (pending.remove(new PageId(page.node(), page.number())) != null || pushed) {
                 spread(entry, List.of(page), nowNanos);
             }
         }
@@ -246,7 +245,7 @@ final class NameExchange {
         context.sender().sendUpdates(from, GossipLayout.NAME_WANT, ids, nowNanos);
     }
 
-    private void keep(MemberEntry entry, NamePage page) {
+    private void store(MemberEntry entry, NamePage page) {
         List<NamePage> next = new ArrayList<>(entry.names);
         next.removeIf(held -> held.number() == page.number());
         pages += 1 + next.size() - entry.names.size();
@@ -257,7 +256,7 @@ final class NameExchange {
     }
 
     /// If there are too many pages, drops those of nodes that do not answer: a hostile member may
-    /// have made them up.
+    /// have forged those nodes.
     private boolean makeRoom() {
         if (pages < GossipLayout.MAX_PAGES) {
             return true;
@@ -316,6 +315,6 @@ final class NameExchange {
             }
         }
         context.rumours().spreadNames(entry);
-        watcher.rumoured();
+        watcher.rumourQueued();
     }
 }

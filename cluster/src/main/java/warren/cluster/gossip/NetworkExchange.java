@@ -22,9 +22,9 @@ import warren.cluster.node.WireWriter;
 ///
 /// ```
 /// A -> B  NETWORK_DIGEST   a hash for each bucket
-/// A <- B  NETWORK_ENTRIES  my entries in the buckets that differ
+/// A <- B  NETWORK_ENTRIES  B's entries in the buckets that differ
 /// A <- B  NETWORK_DIGEST   marked as a reply, if any differ
-/// A -> B  NETWORK_ENTRIES  my entries in those buckets
+/// A -> B  NETWORK_ENTRIES  A's entries in those buckets
 /// ```
 final class NetworkExchange {
     private final GossipContext context;
@@ -47,13 +47,13 @@ final class NetworkExchange {
     ///
     /// @param from null if this node wrote them
     void onEntries(@Nullable MemberEntry from, List<NetworkEntry> entries, long nowNanos) {
-        List<NetworkEntry> news = entries.stream().filter(table::isNews).toList();
-        if (news.isEmpty()) {
+        List<NetworkEntry> newer = entries.stream().filter(table::isNews).toList();
+        if (newer.isEmpty()) {
             return;
         }
-        merge(news, nowNanos);
+        merge(newer, nowNanos);
         List<byte[]> kept =
-                news.stream()
+                newer.stream()
                         .filter(entry -> entry.equals(table.get(entry.key())))
                         .map(NetworkCodec::encode)
                         .toList();
@@ -106,7 +106,7 @@ final class NetworkExchange {
                 .at(
                         nowNanos + GossipLayout.SYNC_INTERVAL,
                         (now, _) -> {
-                            Roster.some(1, neighbours(), null, context.random())
+                            Roster.sample(1, neighbours(), null, context.random())
                                     .forEach(peer -> sendDigest(peer, false, now));
                             scheduleSync(now);
                         });
@@ -126,7 +126,7 @@ final class NetworkExchange {
                                                     && !peers.contains(peer))
                             .toList();
             peers.addAll(
-                    Roster.some(
+                    Roster.sample(
                             roster.ring().size() - peers.size(), others, null, context.random()));
         }
         // InitialSync decides which side starts the handshake with a peer that has not been heard.

@@ -18,23 +18,23 @@ import warren.cluster.node.NamedAddress;
 /// Confined to the gossip loop.
 final class OwnNames {
     /// Room for a million pages between two records, one a second for twelve days.
-    private static final int LIVES = 20;
+    private static final int PAGE_SEQUENCE_BITS = 20;
 
     private final ClusterId cluster;
     private final Identity identity;
     private final MemberEntry self;
 
-    /// What each page should say.
+    /// The desired content of each page.
     private final List<List<NamedAddress>> pages = new ArrayList<>();
 
-    /// Pages of which others have one that is as new.
-    private final BitSet outrun = new BitSet();
+    /// Pages that must be signed again, because other nodes hold a version at least as new.
+    private final BitSet superseded = new BitSet();
 
-    /// The number of the last page signed. It begins above all of this node's earlier lives,
-    /// because each starts with a new record.
+    /// The number of the last page signed. It begins above the numbers of all earlier runs, because
+    /// each run starts with a new record.
     private long sequence;
 
-    /// Whether [#arrange] was called: until then others keep what an earlier life told them.
+    /// Whether [#arrange] was called: until then others keep the pages of the previous run.
     private boolean arranged;
 
     private boolean scheduled;
@@ -51,7 +51,7 @@ final class OwnNames {
 
     /// Puts the names on pages. If they do not all fit, keeps those that come first.
     ///
-    /// @return how many there is no room for
+    /// @return the number of names that did not fit
     int arrange(Collection<NamedAddress> wanted) {
         arranged = true;
         Set<NamedAddress> unplaced = new LinkedHashSet<>(wanted);
@@ -86,7 +86,7 @@ final class OwnNames {
     /// Keeps names on the page they had before a restart. Pages travel separately, so peers would
     /// briefly miss a name that moved.
     void restore(NamePage page) {
-        outrun(page);
+        supersede(page);
         pages.set(page.number(), new ArrayList<>(page.names()));
     }
 
@@ -106,15 +106,15 @@ final class OwnNames {
     }
 
     /// Notes that others have a page of ours that this agent did not sign.
-    void outrun(NamePage page) {
+    void supersede(NamePage page) {
         sequence = Math.max(sequence, page.sequence());
         while (pages.size() <= page.number()) {
             pages.add(new ArrayList<>());
         }
-        outrun.set(page.number());
+        superseded.set(page.number());
     }
 
-    /// Whether [#sign] must be called at [#dueNanos]; false if that was said already.
+    /// Whether the caller must schedule [#sign] for [#dueNanos]; false if it is already scheduled.
     boolean schedule() {
         boolean first = !scheduled;
         scheduled = true;
@@ -139,8 +139,8 @@ final class OwnNames {
         for (int i = 0; i < pages.size(); i++) {
             List<NamedAddress> names = pages.get(i);
             boolean isNew = i == next.size();
-            if (isNew || outrun.get(i) || !next.get(i).names().equals(names)) {
-                sequence = Math.max(sequence, self.record.sequence() << LIVES) + 1;
+            if (isNew || superseded.get(i) || !next.get(i).names().equals(names)) {
+                sequence = Math.max(sequence, self.record.sequence() << PAGE_SEQUENCE_BITS) + 1;
                 NamePage page = NamePage.sign(i, sequence, names, identity, cluster);
                 if (isNew) {
                     next.add(page);
@@ -150,7 +150,7 @@ final class OwnNames {
                 changed.add(page);
             }
         }
-        outrun.clear();
+        superseded.clear();
         if (!changed.isEmpty()) {
             self.names = List.copyOf(next);
             refilledNanos =

@@ -13,7 +13,7 @@ final class PeerLink {
     /// By the tag of the secret.
     final Map<Integer, PairKeys> keys = HashMap.newHashMap(1);
 
-    /// How many pings in a row only helpers got answered.
+    /// How many probes in a row it answered only indirectly.
     int missed;
 
     /// The round-trip time of the last probe that it answered directly; negative before the first.
@@ -36,15 +36,15 @@ final class PeerLink {
     /// The sequence number of its record when we last compared networks on hearing it.
     long networksComparedAt;
 
-    /// When we last told it how we see it.
+    /// When we last sent it our view of its state.
     private long notifiedNanos;
 
     private boolean notified;
 
-    /// When we last answered it with news.
+    /// When we last added rumours to a reply to it.
     private long updatesNanos;
 
-    private boolean heard;
+    private boolean updatesSent;
 
     /// Limits the sync datagrams we send it.
     private final TokenBucket budget =
@@ -75,7 +75,7 @@ final class PeerLink {
                 : OptionalLong.empty();
     }
 
-    /// Whether we may tell it again how we see it. Counts as told if so.
+    /// Whether we may send it our view of its state again. If so, restarts the interval.
     boolean mayNotify(long nowNanos) {
         if (notified && nowNanos - notifiedNanos < GossipLayout.NOTIFY_INTERVAL) {
             return false;
@@ -85,12 +85,12 @@ final class PeerLink {
         return true;
     }
 
-    /// Whether an answer to it may carry news. Counts as sent if so.
+    /// Whether a reply to it may carry rumours. If so, restarts the interval.
     boolean maySendUpdates(long nowNanos) {
-        if (heard && nowNanos - updatesNanos < GossipLayout.GOSSIP_INTERVAL) {
+        if (updatesSent && nowNanos - updatesNanos < GossipLayout.GOSSIP_INTERVAL) {
             return false;
         }
-        heard = true;
+        updatesSent = true;
         updatesNanos = nowNanos;
         return true;
     }

@@ -9,7 +9,8 @@ import warren.cluster.node.MemberState;
 /// reached through the tunnel. There are three cases. A node that heard others and now hears none
 /// asks at once, since it may have been evicted. A node that has heard none since it started asks
 /// after a while. And as long as a node is dead, some node of the whole cluster asks about every
-/// ten seconds, because the halves of a split cluster are never alone. Confined to the gossip loop.
+/// ten seconds, because nodes on either side of a partition still hear some peers. Confined to the
+/// gossip loop.
 final class Recovery {
     private final MemberTable table;
     private final Roster roster;
@@ -30,16 +31,16 @@ final class Recovery {
     }
 
     void start(long nowNanos) {
-        timers.at(nowNanos, (now, _) -> consider(now));
+        timers.at(nowNanos, (now, _) -> check(now));
     }
 
-    /// Notes that a genuine datagram came from another node.
+    /// Notes that an authenticated datagram came from another node.
     void heard(long nowNanos) {
         hasHeard = true;
         heardNanos = nowNanos;
     }
 
-    private void consider(long nowNanos) {
+    private void check(long nowNanos) {
         if (table.isLeaving()) {
             return;
         }
@@ -51,21 +52,24 @@ final class Recovery {
             aloneSinceNanos = nowNanos;
         }
         long share = alone ? 1 : alive + 1L;
-        boolean due = silent || (alone && nowNanos - aloneSinceNanos >= GossipLayout.ALONE_FIRST);
+        boolean due =
+                silent
+                        || (alone
+                                && nowNanos - aloneSinceNanos >= GossipLayout.FIRST_RECOVERY_DELAY);
         if (due || (!alone && random.nextLong(share * 10) == 0)) {
-            ask();
+            requestRecovery();
         }
         long interval =
                 due
                         ? GossipLayout.RECOVERY_INTERVAL / 2
                                 + random.nextLong(GossipLayout.RECOVERY_INTERVAL)
                         : GossipLayout.SECOND;
-        timers.at(nowNanos + interval, (now, _) -> consider(now));
+        timers.at(nowNanos + interval, (now, _) -> check(now));
     }
 
-    /// Usually asks for a node that cannot be reached. If there is none, asks for one that was
+    /// Usually targets a node that cannot be reached. If there is none, targets one that was
     /// reachable until now.
-    private void ask() {
+    private void requestRecovery() {
         MemberEntry lost = alone ? roster.any(MemberState.ALIVE, random) : null;
         if (lost == null) {
             lost = roster.any(MemberState.DEAD, random);

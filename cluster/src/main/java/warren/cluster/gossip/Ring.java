@@ -8,8 +8,8 @@ import java.util.Set;
 
 /// The peers that a node probes and gossips with: a few neighbours at growing distances on the
 /// circle of all ids. The choice is mutual if two nodes agree on who is present. It rarely changes,
-/// so the WireGuard sessions to these peers stay warm. The distances grow geometrically, so a
-/// rumour crosses the circle in few steps.
+/// so the WireGuard sessions to these peers stay established. The distances grow geometrically, so
+/// a rumour crosses the circle in few steps.
 final class Ring {
     private Ring() {}
 
@@ -23,21 +23,21 @@ final class Ring {
             }
             return offsets;
         }
-        Set<Integer> places = new LinkedHashSet<>();
+        Set<Integer> positions = new LinkedHashSet<>();
         for (int distance : distances(n)) {
-            places.add(distance);
-            places.add(n - distance);
+            positions.add(distance);
+            positions.add(n - distance);
         }
-        offsets.addAll(places);
+        offsets.addAll(positions);
         return offsets;
     }
 
-    /// The parent of `place` in the broadcast tree whose root is place 0: its peer nearest to the
-    /// root. Peers at distance 1 exist, so the parent is always nearer than its child.
-    static int parent(int place, int n, List<Integer> offsets) {
-        int best = place;
+    /// The parent of `position` in the broadcast tree whose root is position 0: its peer nearest to
+    /// the root. Peers at distance 1 exist, so the parent is always nearer than its child.
+    static int parent(int position, int n, List<Integer> offsets) {
+        int best = position;
         for (int offset : offsets) {
-            int peer = (place + offset) % n;
+            int peer = (position + offset) % n;
             if (Math.min(peer, n - peer) < Math.min(best, n - best)) {
                 best = peer;
             }

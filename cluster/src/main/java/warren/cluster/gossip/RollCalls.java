@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-/// After a partition, makes every node say that it is there, since thousands must be heard again.
-/// Answers and passes on only one call per interval, so a hostile member gains little. Confined to
-/// the gossip loop.
+/// After a partition, makes every node raise its incarnation, because thousands may need to refute
+/// their death. Answers and passes on only one call per interval, so a hostile member gains little.
+/// Confined to the gossip loop.
 final class RollCalls {
     private final GossipContext context;
     private final MemberTable table;
@@ -29,7 +29,7 @@ final class RollCalls {
         called = true;
         calledNanos = nowNanos;
         context.rumours().spreadCall(GossipUpdate.rollCall(call));
-        table.raise(nowNanos);
+        table.raiseIncarnation(nowNanos);
         return true;
     }
 }

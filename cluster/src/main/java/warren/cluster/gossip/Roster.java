@@ -112,12 +112,12 @@ final class Roster {
     }
 
     List<MemberEntry> ring() {
-        List<MemberEntry> drawn = ring;
-        if (drawn == null) {
-            drawn = draw();
-            ring = drawn;
+        List<MemberEntry> peers = ring;
+        if (peers == null) {
+            peers = computeRing();
+            ring = peers;
         }
-        return drawn;
+        return peers;
     }
 
     /// The ring peers to which this node forwards a broadcast from `origin`. If all nodes agree on
@@ -125,29 +125,29 @@ final class Roster {
     List<MemberEntry> children(NodeId origin) {
         int n = present();
         List<Integer> offsets = Ring.offsets(n);
-        int root = place(origin);
-        int own = Math.floorMod(place(self) - root, n);
+        int root = position(origin);
+        int own = Math.floorMod(position(self) - root, n);
         return ring().stream()
                 .filter(
                         peer ->
-                                Ring.parent(Math.floorMod(place(peer.id) - root, n), n, offsets)
+                                Ring.parent(Math.floorMod(position(peer.id) - root, n), n, offsets)
                                         == own)
                 .toList();
     }
 
     /// The position on the circle, which includes this node.
-    private int place(NodeId id) {
+    private int position(NodeId id) {
         return firstFrom(present, id) + (self.compareTo(id) < 0 ? 1 : 0);
     }
 
-    /// Up to `count` different random entries of `from`, without `not`.
-    static List<MemberEntry> some(
+    /// Up to `count` different random entries of `from`, without `excluded`.
+    static List<MemberEntry> sample(
             int count,
             Collection<MemberEntry> from,
-            @Nullable MemberEntry not,
+            @Nullable MemberEntry excluded,
             RandomGenerator random) {
         List<MemberEntry> left = new ArrayList<>(from);
-        left.remove(not);
+        left.remove(excluded);
         List<MemberEntry> chosen = new ArrayList<>(count);
         while (chosen.size() < count && !left.isEmpty()) {
             int at = random.nextInt(left.size());
@@ -169,24 +169,24 @@ final class Roster {
                 return entry;
             }
         }
-        List<MemberEntry> those = new ArrayList<>();
+        List<MemberEntry> matching = new ArrayList<>();
         for (MemberEntry entry : entries) {
             if (entry.state == state) {
-                those.add(entry);
+                matching.add(entry);
             }
         }
-        return those.get(random.nextInt(those.size()));
+        return matching.get(random.nextInt(matching.size()));
     }
 
-    private List<MemberEntry> draw() {
+    private List<MemberEntry> computeRing() {
         int at = firstFrom(present, self);
-        List<MemberEntry> drawn = new ArrayList<>();
+        List<MemberEntry> peers = new ArrayList<>();
         for (int offset : Ring.offsets(present.size() + 1)) {
-            // The list lacks this node, so the nodes behind its place have moved up by one.
-            int place = Math.floorMod(at + offset, present.size() + 1);
-            drawn.add(present.get(place < at ? place : place - 1));
+            // The list lacks this node, so the nodes after its position have moved up by one.
+            int position = Math.floorMod(at + offset, present.size() + 1);
+            peers.add(present.get(position < at ? position : position - 1));
         }
-        return Collections.unmodifiableList(drawn);
+        return Collections.unmodifiableList(peers);
     }
 
     private static void insert(List<MemberEntry> into, MemberEntry entry) {

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
 
-/// News to spread: that the state or the record of a node has changed. Every datagram with room
+/// The updates to spread: the state or the record of a node has changed. Every datagram with room
 /// carries some. Each rumour is sent a limited number of times, the least sent first. A rumour is
 /// the entry itself, encoded when it is sent: so a newer state replaces an older one, and thousands
 /// of rumours cost a few bytes each. Bounded by the number of nodes. Confined to the gossip loop.
 final class Rumours {
-    /// The value of [MemberEntry#stateSent] and its like if there is nothing to send.
+    /// The value of [MemberEntry#stateSent] and the similar counters if there is nothing to send.
     static final byte IDLE = -1;
 
     private enum Kind {
@@ -29,8 +29,8 @@ final class Rumours {
     private final List<Deque<MemberEntry>> records = new ArrayList<>();
     private int waiting;
 
-    /// The nodes whose names changed, the next to send first. Not counted in [#size]: names are
-    /// never a storm.
+    /// The nodes whose names changed, the next to send first. Not counted in [#size]: names do not
+    /// count towards a rumour storm.
     private final Deque<MemberEntry> names = new ArrayDeque<>();
 
     /// The roll call to pass on; null if there is none.
@@ -101,7 +101,7 @@ final class Rumours {
         takeNames(out, end, limit);
     }
 
-    /// Each node whose names wait has its turn, and goes behind the others then.
+    /// Sends the pending name offers round-robin.
     private void takeNames(WireWriter out, int end, int limit) {
         for (int left = names.size(); left > 0; left--) {
             MemberEntry entry = names.getFirst();
@@ -135,13 +135,13 @@ final class Rumours {
         }
     }
 
-    /// If there are many rumours at once, each needs fewer repetitions: repair finds the few that a
-    /// node misses.
+    /// If there are many rumours at once, each needs fewer repetitions: anti-entropy repairs the
+    /// few that a node misses.
     private int limit(int nodes) {
         int steps = (int) Math.ceil(Math.log10(Math.max(10, nodes)));
         return waiting > GossipLayout.STORM
                 ? GossipLayout.STORM_RETRANSMIT
-                : Math.max(GossipLayout.RETRANSMIT_LEAST, GossipLayout.RETRANSMIT * steps);
+                : Math.max(GossipLayout.RETRANSMIT_MIN, GossipLayout.RETRANSMIT * steps);
     }
 
     private void take(Kind kind, WireWriter out, int end, int limit, NodeId self) {

@@ -27,25 +27,26 @@ import warren.cluster.secret.Rotation;
 /// The secrets that this node holds and the evictions it knows. Gets the newest secret from other
 /// members. Confined to the gossip loop. `docs/adr/0012` has the rules and their reasons.
 public final class Secrets {
-    /// More than a cluster evicts in years. The list only informs people. An evicted node is
+    /// More than a cluster evicts in years. The list is for display only. An evicted node is
     /// refused in any case, because no member lists it and it lacks the secret.
     public static final int MAX_EVICTIONS = 4096;
 
     private static final long ANNOUNCE_INTERVAL = GossipLayout.SECOND;
-    private static final long ASK_INTERVAL = GossipLayout.SECOND;
-    private static final int ASKED = 64;
+    private static final long REQUEST_INTERVAL = GossipLayout.SECOND;
+    private static final int MAX_REQUESTED = 64;
 
-    /// How many members outside the ring a round tells.
-    private static final int OTHERS = 3;
+    /// How many members outside the ring each round notifies.
+    private static final int EXTRA_TARGETS = 3;
 
-    /// Two nodes that have been in touch for this long have the same members, except for newcomers.
-    private static final long TOGETHER = 60 * GossipLayout.SECOND;
+    /// Two nodes that have been in touch for this long have the same members, except for those that
+    /// are just joining.
+    private static final long CONVERGED_AFTER = 60 * GossipLayout.SECOND;
 
     /// How long a node may take to switch to a better secret. Usually it takes a second or two.
-    private static final long TAKEN_WITHIN = 30 * GossipLayout.SECOND;
+    private static final long ADOPT_WITHIN = 30 * GossipLayout.SECOND;
 
-    /// Several nodes may want to draw the secret that joins two lines. Each waits for a random time
-    /// up to this, in case another is faster.
+    /// Several nodes may want to generate the secret that merges two chains. Each waits for a
+    /// random time up to this, in case another is faster.
     private static final long ROTATE_WITHIN = 4 * GossipLayout.SECOND;
 
     private final GossipContext context;
@@ -57,18 +58,19 @@ public final class Secrets {
     private Epochs epochs;
     private final Map<NodeId, Eviction> evictions = BoundedMap.byAge(MAX_EVICTIONS);
 
-    /// Evictions of another line of secrets. The next secret that this node draws includes them.
+    /// Evictions of another chain of secrets. The next secret that this node generates includes
+    /// them.
     private List<Eviction> pending = List.of();
 
-    /// The members that both lines know. Only they remain when that secret is drawn.
+    /// The members that both chains know. Only they remain when that secret is generated.
     private Set<NodeId> common = Set.of();
 
     /// Newest secrets of others that this node rejects, by tag: it does not ask for them again.
     private final Map<Integer, Declined> declined = new HashMap<>();
 
-    /// When we last asked for a secret, by its tag: a member that names secrets that do not exist
-    /// must not keep us from those that do.
-    private final Map<Integer, Long> asked = BoundedMap.byAge(ASKED);
+    /// When we last asked for a secret, by its tag: a member that announces nonexistent secrets
+    /// must not delay requests for real ones.
+    private final Map<Integer, Long> requested = BoundedMap.byAge(MAX_REQUESTED);
 
     /// @param holder the member that we asked
     /// @param permanent whether the holders reject our secret too
@@ -111,7 +113,7 @@ public final class Secrets {
         return evictions.containsKey(id);
     }
 
-    /// Whether datagrams sealed with the secret of this tag count as news.
+    /// Whether datagrams sealed with the secret of this tag are processed in full.
     boolean isNewest(int tag) {
         return epochs.newest().tag() == tag;
     }
@@ -129,7 +131,7 @@ public final class Secrets {
         Set<NodeRecord> nodes = new HashSet<>();
         declined.forEach(
                 (tag, it) -> {
-                    if (!it.permanent && nowNanos - it.sinceNanos < TAKEN_WITHIN) {
+                    if (!it.permanent && nowNanos - it.sinceNanos < ADOPT_WITHIN) {
                         return;
                     }
                     for (MemberEntry entry : roster.all()) {
@@ -144,7 +146,7 @@ public final class Secrets {
         return nodes;
     }
 
-    /// A node that rejects our secret for good soon looks dead: neither side accepts the other's
+    /// A node that rejects our secret permanently soon looks dead: neither side accepts the other's
     /// datagrams.
     private static boolean follows(MemberEntry entry, int tag, Declined it) {
         boolean holds = entry.newest() == tag;
@@ -156,11 +158,11 @@ public final class Secrets {
                 && (holds || entry.id.equals(it.holder.id()));
     }
 
-    /// Draws the next secret, and evicts the nodes in `out`.
-    void rotate(byte[] fresh, Identity author, List<Eviction> out) {
+    /// Generates the next secret, and evicts the nodes in `evicted`.
+    void rotate(byte[] fresh, Identity author, List<Eviction> evicted) {
         ClusterSecret secret = new ClusterSecret(epochs.newest().number() + 1, fresh);
         List<Eviction> all = new ArrayList<>(pending);
-        all.addAll(out);
+        all.addAll(evicted);
         List<Eviction> now = all.subList(0, Math.min(Rotation.MAX_EVICTED, all.size()));
         Rotation rotation =
                 Rotation.sign(secret, epochs.newest().secret(), now, author, context.cluster());
@@ -173,8 +175,8 @@ public final class Secrets {
         rotateIfPending();
     }
 
-    /// Notes the newest secret that a genuine datagram of `from` named, and asks for it if it is
-    /// unknown.
+    /// Notes the newest secret that an authenticated datagram of `from` named, and asks for it if
+    /// it is unknown.
     ///
     /// @param under the tag of the secret with which the datagram was sealed
     void heard(MemberEntry from, int under, int newest, long nowNanos) {
@@ -182,16 +184,16 @@ public final class Secrets {
         if (epochs.holds(newest) || declined.containsKey(newest)) {
             return;
         }
-        Long before = asked.get(newest);
-        if (before == null || nowNanos - before >= ASK_INTERVAL) {
-            asked.put(newest, nowNanos);
+        Long before = requested.get(newest);
+        if (before == null || nowNanos - before >= REQUEST_INTERVAL) {
+            requested.put(newest, nowNanos);
             outbox.on(new GossipEvent.SecretDue(from.record, under));
         }
     }
 
-    /// Compares our line of secrets with that of a member that answered the join exchange, and
-    /// takes over the better one.
-    void met(JoinStep.Joined joined, long nowNanos) {
+    /// Compares our chain of secrets with that of a member that answered the join exchange, and
+    /// adopts the better one.
+    void onJoined(JoinStep.Joined joined, long nowNanos) {
         Epochs theirs = new Epochs(joined.news().epochs());
         Set<IdentityKey> list = new HashSet<>();
         joined.nodes().forEach(node -> list.add(node.record().identity()));
@@ -200,11 +202,11 @@ public final class Secrets {
         Epochs.Choice choice = epochs.choose(theirs, members, list, earlier);
         boolean unknownPeer = !isJoining() && !members.contains(joined.responder().identity());
         if (unknownPeer && choice != Epochs.Choice.SAME) {
-            return; // an evicted node, or one that an evicted node made up
+            return; // an evicted node, or an identity that it forged
         }
         switch (choice) {
             case SAME -> memberImport.learn(joined.nodes(), nowNanos);
-            case THEIRS -> takeOver(joined, theirs, nowNanos);
+            case THEIRS -> adoptChain(joined, theirs, nowNanos);
             case BOTH -> {
                 merge(joined, theirs, nowNanos);
                 decline(joined, theirs, false);
@@ -220,7 +222,7 @@ public final class Secrets {
         }
     }
 
-    /// The nodes that were evicted before our line and theirs parted.
+    /// The nodes that were evicted before our chain and theirs diverged.
     private Set<NodeId> evictedBefore(Epochs theirs) {
         Set<NodeId> earlier = new HashSet<>(evictions.keySet());
         for (Rotation step : epochs.since(theirs)) {
@@ -249,26 +251,26 @@ public final class Secrets {
         return keys;
     }
 
-    /// Takes over the other's secrets, evictions and members. Nodes that are not on its list were
+    /// Adopts the other's secrets, evictions and members. Nodes that are not on its list were
     /// evicted, or joined with a secret that has been replaced.
-    private void takeOver(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
+    private void adoptChain(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
         boolean joiner = isJoining();
-        // After a migration, lines that end in the same secret differ in length, and the other's
+        // After a migration, chains that end in the same secret differ in length, and the other's
         // list may lack members that it has not met yet.
         boolean onlyHistory =
                 !vouched.isEmpty() && theirs.newest().secret().equals(epochs.newest().secret());
         if (!onlyHistory && !isPlainRotation(joined.responder(), theirs, nowNanos)) {
             keepOnly(ids(joined.nodes()));
         }
-        // A member believes only signed evictions. A newcomer has no members to lose.
-        List<Eviction> out = joiner ? joined.news().evictions() : evictions(theirs);
-        out.forEach(this::evict);
-        pending = List.of(); // if others still have these evictions, we will meet them again
+        // A member accepts only signed evictions. A joining node has no members to lose.
+        List<Eviction> evicted = joiner ? joined.news().evictions() : evictions(theirs);
+        evicted.forEach(this::evict);
+        pending = List.of(); // if others still have these evictions, we will receive them again
         memberImport.learn(joined.nodes(), nowNanos);
         adopt(theirs);
     }
 
-    /// The evictions of the other line since the two lines parted.
+    /// The evictions of the other chain since the two chains diverged.
     private List<Eviction> evictions(Epochs theirs) {
         return theirs.since(epochs).stream().flatMap(it -> it.evictions().stream()).toList();
     }
@@ -288,19 +290,19 @@ public final class Secrets {
         }
     }
 
-    /// Whether the other line only has a new secret, drawn a moment ago, and no evictions. Then we
-    /// keep newcomers that the other has not heard of yet.
-    private boolean isPlainRotation(NodeRecord giver, Epochs theirs, long nowNanos) {
-        MemberEntry entry = roster.get(giver.id());
+    /// Whether the other chain only has a new secret, generated a moment ago, and no evictions.
+    /// Then we keep joining nodes that the other has not heard of yet.
+    private boolean isPlainRotation(NodeRecord responder, Epochs theirs, long nowNanos) {
+        MemberEntry entry = roster.get(responder.id());
         return epochs.since(theirs).isEmpty()
                 && theirs.since(epochs).stream().allMatch(step -> step.evictions().isEmpty())
                 && entry != null
                 && entry.state == MemberState.ALIVE
-                && nowNanos - entry.sinceNanos >= TOGETHER;
+                && nowNanos - entry.sinceNanos >= CONVERGED_AFTER;
     }
 
-    /// Joins two lines: this node, or a faster one, draws a secret with the evictions of both, for
-    /// the members that both know.
+    /// Merges two chains: this node, or a faster one, generates a secret with the evictions of
+    /// both, for the members that both know.
     private void merge(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
         Set<NodeId> earlier = evictedBefore(theirs);
         earlier.add(self.id);
@@ -317,10 +319,10 @@ public final class Secrets {
     }
 
     private void evict(Eviction eviction) {
-        boolean news = note(eviction);
+        boolean isNew = note(eviction);
         vouched.remove(eviction.evicted());
         table.evict(eviction.evicted());
-        if (news) {
+        if (isNew) {
             outbox.on(new GossipEvent.Evicted(eviction));
         }
     }
@@ -341,8 +343,8 @@ public final class Secrets {
         roster.all().forEach(MemberEntry::forgetKeys);
     }
 
-    /// Starts to tell others of the newest secret. Call it once this node's record is published,
-    /// which announces it.
+    /// Starts announcing the newest secret. Call it once a record that lists the secret is
+    /// published.
     void startAnnouncing(long nowNanos) {
         if (!announcing && isNewest(announcedTag(self)) && !behind().isEmpty()) {
             announcing = true;
@@ -367,10 +369,10 @@ public final class Secrets {
     private void announce(long nowNanos) {
         announcing = false;
         List<MemberEntry> behind = behind();
-        List<MemberEntry> notified = new ArrayList<>(roster.ring());
-        notified.retainAll(behind);
-        notified.addAll(Roster.some(OTHERS, behind, null, context.random()));
-        for (MemberEntry entry : notified) {
+        List<MemberEntry> targets = new ArrayList<>(roster.ring());
+        targets.retainAll(behind);
+        targets.addAll(Roster.sample(EXTRA_TARGETS, behind, null, context.random()));
+        for (MemberEntry entry : targets) {
             context.sender().send(entry, GossipLayout.GOSSIP, 0, new WireWriter());
         }
         if (!behind.isEmpty() && !table.isLeaving()) {

@@ -11,7 +11,7 @@ final class Suspicion {
     long deadlineNanos;
 
     /// The node's index in the list of suspects.
-    int place;
+    int index;
 
     /// Whether others have forgotten the node: then it is forgotten here once it is dead.
     boolean forgotten;
@@ -28,17 +28,17 @@ final class Suspicion {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /// @return whether that is news; false once there are enough confirmations
+    /// @return whether `by` is a new accuser; false once there are enough confirmations
     boolean accuse(NodeId by) {
-        if (!isNewsFrom(by)) {
+        if (!wouldConfirm(by)) {
             return false;
         }
         accusers[count++] = by;
         return true;
     }
 
-    /// Whether it would be news that `by` suspects the node too.
-    boolean isNewsFrom(NodeId by) {
+    /// Whether a suspicion by `by` would count as a new confirmation.
+    boolean wouldConfirm(NodeId by) {
         for (int i = 0; i < count; i++) {
             if (by.equals(accusers[i])) {
                 return false;
@@ -63,11 +63,11 @@ final class Suspicion {
     static long timeoutNanos(int nodes, int confirmations) {
         double scale = Math.log10(Math.max(10, nodes)) - 1;
         double min = GossipLayout.SUSPICION_MIN + GossipLayout.SUSPICION_STEP * scale;
-        double max = min * GossipLayout.SUSPICION_ALONE;
+        double max = min * GossipLayout.UNCONFIRMED_FACTOR;
         // all but the suspect and the first accuser
         int wanted = Math.min(GossipLayout.CONFIRMATIONS, nodes - 2);
         if (wanted < 1) {
-            return (long) max; // nobody could confirm
+            return (long) max; // no other node could confirm
         }
         double done = Math.log(1.0 + confirmations) / Math.log(1.0 + wanted);
         return (long) Math.max(min, max - (max - min) * done);

@@ -13,14 +13,14 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NodeId;
 
-/// Hashes over everything known, so that two nodes find their differences with few bytes: a root
-/// over 256 buckets, and the entries of each bucket. A bucket contains all ids that start with one
-/// byte. Nodes that left or were forgotten are not included, because each node drops them in its
-/// own time; suspicion is not either, because it does not last. A bucket is hashed again only after
-/// one of its nodes has changed. Confined to the gossip loop.
+/// A hash tree over the member table, so that two nodes find their differences with little traffic:
+/// a root over 256 buckets, and the entries of each bucket. A bucket contains all ids that start
+/// with one byte. Nodes that left or were forgotten are not included, because each node drops them
+/// in its own time; suspicion is not either, because it does not last. A bucket is hashed again
+/// only after one of its nodes has changed. Confined to the gossip loop.
 ///
-/// The hash is not cryptographic. A member that makes two sets collide only hides from some nodes
-/// what it says of itself, and it could simply not say it.
+/// The hash is not cryptographic. A member that makes two sets collide only hides its own updates
+/// from some nodes, which it could also do by not sending them.
 final class SyncTree {
     private final Roster roster;
     private final MemberEntry self;
@@ -28,7 +28,7 @@ final class SyncTree {
     private final BitSet stale = new BitSet(GossipLayout.BUCKETS);
     private long root;
 
-    /// The same over the pages of names.
+    /// The bucket hashes of the name pages.
     private final long[] nameHashes = new long[GossipLayout.BUCKETS];
 
     private long nameRoot;
@@ -169,7 +169,7 @@ final class SyncTree {
         return mix(hash, 2L * entry.incarnation + (entry.state == MemberState.DEAD ? 1 : 0));
     }
 
-    /// Mixes both with the finisher of splitmix64 (Steele, Lea and Flood, 2014).
+    /// Mixes both with the finaliser of splitmix64 (Steele, Lea and Flood, 2014).
     private static long mix(long hash, long next) {
         long z = hash * 31 + next + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

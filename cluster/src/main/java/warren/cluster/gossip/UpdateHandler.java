@@ -9,7 +9,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 
 /// Applies the updates that a member sent, and asks it for records that they mention and that are
-/// unknown here. Verifies a signature only if the record is news, and only within the sender's
+/// unknown here. Verifies a signature only if the record is new, and only within the sender's
 /// budget. Confined to the gossip loop.
 final class UpdateHandler {
     private final RecordJudge verifier;
@@ -58,7 +58,7 @@ final class UpdateHandler {
     }
 
     private void apply(MemberEntry from, GossipUpdate.Node node, long nowNanos) {
-        if (!table.isNews(node)) {
+        if (!table.hasNewRecord(node)) {
             long sequence = NodeRecord.peekSequence(node.record());
             table.apply(
                     new GossipUpdate.State(

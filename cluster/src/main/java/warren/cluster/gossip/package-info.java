@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Who is a member and alive, and how records, states and new secrets spread: SWIM with a ring,
-/// rumours and anti-entropy. [warren.cluster.gossip.Gossip] is the entry point; `docs/protocols.md`
-/// has the layouts and the reason for each constant.
+/// Membership, failure detection, and the dissemination of records, states and new secrets: SWIM
+/// with a ring, rumours and anti-entropy. [warren.cluster.gossip.Gossip] is the entry point;
+/// `docs/protocols.md` has the layouts and the reason for each constant.
 @NullMarked
 package warren.cluster.gossip;
 

@@ -23,7 +23,7 @@ public final class EpochExchange implements AutoCloseable {
     private static final int REPLY_LENGTH = JoinLayout.HANDSHAKE_LENGTH + Integer.BYTES;
     private static final int REQUEST_LENGTH = REPLY_LENGTH + HINT_LENGTH;
 
-    /// Bounds the key agreements per request if a member made up IDs with the same hint.
+    /// Bounds the key agreements per request if a member forged IDs with the same hint.
     private static final int MAX_CANDIDATES = 4;
 
     /// The responder's members. Called on the thread that owns the stream.

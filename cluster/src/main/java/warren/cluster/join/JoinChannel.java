@@ -24,7 +24,7 @@ final class JoinChannel implements AutoCloseable {
     private long sent;
     private long received;
     private byte[] buffer = EMPTY;
-    private int ceiling = JoinLayout.REDEEM_LENGTH;
+    private int maxFrame = JoinLayout.REDEEM_LENGTH;
     private boolean broken;
 
     static byte[] prologue(ClusterId cluster) {
@@ -50,7 +50,7 @@ final class JoinChannel implements AutoCloseable {
         System.arraycopy(receive, 0, receiveKey, 0, receiveKey.length);
         Arrays.fill(send, (byte) 0);
         Arrays.fill(receive, (byte) 0);
-        ceiling = JoinLayout.MAX_FRAME;
+        maxFrame = JoinLayout.MAX_FRAME;
     }
 
     /// Appends bytes from the stream. Never holds more than these and one frame.
@@ -66,7 +66,7 @@ final class JoinChannel implements AutoCloseable {
             return null;
         }
         int length = ((buffer[0] & 0xff) << 8) | (buffer[1] & 0xff);
-        if (length < 1 || length > ceiling) {
+        if (length < 1 || length > maxFrame) {
             broken = true;
             return null;
         }

@@ -13,14 +13,14 @@ public enum JoinFailure {
     CLOSED,
     /// The node was evicted from the cluster.
     EVICTED,
-    /// A record or a proof is not genuine, or belongs to another node.
+    /// A record or a proof fails verification, or belongs to another node.
     BAD_PROOF,
     /// The cluster holds a record of this node that is not older: sign one with a larger
     /// sequence number, which [JoinStep.Failed] names, and try again.
     OUTRUN,
     /// The cluster has no room for another node.
     FULL,
-    /// The newcomer rejects the cluster's overlay network.
+    /// The joining node rejects the cluster's overlay network.
     UNWANTED,
     /// Another identity has the same node address.
     ADDRESS_TAKEN,

@@ -47,7 +47,7 @@ final class JoinHandshake implements AutoCloseable {
         return sealPayload(mine, payload);
     }
 
-    /// The payload; null if the message is not genuine, because its sender lacks the preshared key.
+    /// The payload; null if authentication fails, because its sender lacks the preshared key.
     byte @Nullable [] readFirst(byte[] presharedKey, byte[] message, byte[] theirEphemeral) {
         mixKeyAndHash(presharedKey);
         System.arraycopy(message, 0, theirEphemeral, 0, LENGTH);
@@ -63,7 +63,8 @@ final class JoinHandshake implements AutoCloseable {
         return mixAgreement(theirEphemeral) ? sealPayload(mine, payload) : null;
     }
 
-    /// The payload; null unless the message is genuine and comes from the node that read the first.
+    /// The payload; null unless the message is authentic and comes from the node that read the
+    /// first.
     byte @Nullable [] readSecond(byte[] message) {
         byte[] theirs = Arrays.copyOf(message, LENGTH);
         mixEphemeral(theirs);

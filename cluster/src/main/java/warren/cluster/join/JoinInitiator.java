@@ -17,23 +17,23 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 
-/// The newcomer's side of the join exchange, `docs/protocols.md`. A node that lost its peers uses
-/// the same exchange to find them again. One object per attempt. Not thread-safe: only the stream's
-/// owner may call it.
+/// The joining node's side of the join exchange, `docs/protocols.md`. A node that lost its peers
+/// uses the same exchange to find them again. One object per attempt. Not thread-safe: only the
+/// stream's owner may call it.
 ///
 /// | state       | event                   | next     | steps                  |
 /// |-------------|-------------------------|----------|------------------------|
 /// | NEW         | start                   | HELLO    | Send HELLO             |
-/// | HELLO       | genuine ANSWER          | PRESENT  | Send PRESENT           |
-/// | HELLO       | REFUSED, or not genuine | OVER     | Failed                 |
+/// | HELLO       | valid ANSWER            | PRESENT  | Send PRESENT           |
+/// | HELLO       | REFUSED, or invalid     | OVER     | Failed                 |
 /// | HELLO       | ANSWER, unwanted        | OVER     | Failed                 |
-/// | PRESENT     | genuine WELCOME         | WELCOMED |                        |
+/// | PRESENT     | valid WELCOME           | WELCOMED |                        |
 /// | PRESENT     | DENIED                  | OVER     | Failed                 |
 /// | WELCOMED    | EVICTIONS, NODES        | WELCOMED |                        |
 /// | WELCOMED    | END                     | OVER     | Joined                 |
 /// | any but OVER| anything else, the end  | OVER     | Failed                 |
 public final class JoinInitiator implements AutoCloseable {
-    /// Lets a newcomer reject a cluster before the cluster has added it.
+    /// Lets a joining node reject a cluster before the cluster has added it.
     public interface Objection {
         /// Why this node cannot use that overlay network, in one sentence; null if it can.
         @Nullable String to(OverlayNetwork network);
@@ -97,7 +97,7 @@ public final class JoinInitiator implements AutoCloseable {
     /// The first bytes to write. Call it once.
     public List<JoinStep> start() {
         if (state != State.NEW) {
-            throw new IllegalStateException("a join starts once");
+            throw new IllegalStateException("the join has already started");
         }
         state = State.HELLO;
         byte[] presharedKey = secret.toBytes();
@@ -177,7 +177,7 @@ public final class JoinInitiator implements AutoCloseable {
     }
 
     /// Reveals this node's identity only if it accepts the network, because the member then
-    /// installs it for good.
+    /// installs it permanently.
     private void onNetwork(@Nullable OverlayNetwork network, List<JoinStep> steps) {
         String problem = network == null ? null : objection.to(network);
         if (network == null) {

@@ -51,7 +51,7 @@ final class JoinLayout {
 
     static final int REFUSED_LENGTH = 2;
 
-    // Our choices
+    // Implementation constants
 
     /// A NODES message ends once it is longer than this.
     static final int CHUNK = 16 * 1024;

@@ -10,11 +10,11 @@ import warren.net.limit.TokenBucket;
 
 /// Limits the joins that a member handles. Thread-safe: guarded by its own lock.
 ///
-/// A source must prove more before it may cost more. A HELLO that proves the secret, or a recording
-/// of one, counts for its source: there is a token bucket for each IPv4 address and each IPv6
-/// `/64`. A newcomer that then proves its identity counts towards the total of all sources. So
-/// strangers, recordings and evicted nodes cannot use up the total. Silent connections do not
-/// count.
+/// The work spent on a source grows only with what it has proved. A HELLO that proves the secret,
+/// or a replay of one, counts against its source: there is a token bucket for each IPv4 address and
+/// each IPv6 `/64`. A joining node that then proves its identity counts against the total of all
+/// sources. So unauthenticated clients, replays and evicted nodes cannot use up the total. Silent
+/// connections do not count.
 ///
 /// If the table of sources is full, the one least recently seen is forgotten, so memory is bounded.
 public final class JoinLimiter {
@@ -47,9 +47,9 @@ public final class JoinLimiter {
         return new IpPrefix(address, address.isV4() ? 32 : 64);
     }
 
-    /// Whether to answer a genuine HELLO from `address`; counts it. Old secrets count separately:
-    /// anybody who once had a token knows one, and must not use up the share of newcomers in the
-    /// same network.
+    /// Whether to answer an authenticated HELLO from `address`; counts it. Old secrets count
+    /// separately: any holder of an old token knows one, and must not use up the share of joining
+    /// nodes in the same network.
     ///
     /// @param newest whether it proves the newest secret
     public boolean hear(IpAddress address, boolean newest, long nowNanos) {
@@ -61,7 +61,7 @@ public final class JoinLimiter {
         }
     }
 
-    /// Whether one more newcomer that has proved itself may be installed now; counts it.
+    /// Whether one more joining node that has proved itself may be installed now; counts it.
     public boolean admit(long nowNanos) {
         synchronized (lock) {
             return total.take(nowNanos);

@@ -25,12 +25,12 @@ import warren.net.IpPrefix;
 
 /// The sealed messages of a join. The sender holds the cluster secret but is trusted no more than
 /// others: the caller checks signatures.
-@SuppressWarnings("ArrayRecordComponent") // messages are taken apart, never compared
+@SuppressWarnings("ArrayRecordComponent") // messages are destructured, never compared
 public sealed interface JoinMessage {
-    /// Initiator: my record, and the proof over the handshake hash.
+    /// From the initiator: its record, and the proof over the handshake hash.
     record Present(NodeRecord record, byte[] proof) implements JoinMessage {}
 
-    /// Responder: you are accepted; my record, the proof, and the cluster.
+    /// From the responder, to accept the initiator: its record, the proof, and the cluster.
     ///
     /// @param epochs the secrets that the responder holds, newest first
     record Welcome(NodeRecord record, byte[] proof, ClusterDescriptor cluster, List<Epoch> epochs)
@@ -45,7 +45,7 @@ public sealed interface JoinMessage {
     /// The last message.
     record End() implements JoinMessage {}
 
-    /// You are not accepted.
+    /// From the responder, to refuse the initiator.
     ///
     /// @param argument the sequence number to exceed, for [Denial#SEQUENCE]; else 0
     record Denied(Denial denial, long argument) implements JoinMessage {}
@@ -140,15 +140,15 @@ public sealed interface JoinMessage {
                         .field(JoinLayout.FIELD_PROOF, proof)
                         .field(JoinLayout.FIELD_CLUSTER, descriptor)
                         .field(JoinLayout.FIELD_CLUSTER_NAME, cluster.name().getBytes(UTF_8));
-        WireWriter line = new WireWriter();
-        epochs.forEach(epoch -> epoch.write(line));
-        byte[] secrets = line.toBytes();
+        WireWriter chain = new WireWriter();
+        epochs.forEach(epoch -> epoch.write(chain));
+        byte[] secrets = chain.toBytes();
         out.field(JoinLayout.FIELD_EPOCHS, secrets);
         if (cluster.network().flat()) {
             out.field(JoinLayout.FIELD_FLAT, new byte[0]);
         }
         Arrays.fill(secrets, (byte) 0);
-        line.wipe();
+        chain.wipe();
         byte[] message = out.toBytes();
         out.wipe();
         return message;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import warren.cluster.node.WireWriter;
 
 /// The text that each side of a join signs with its identity: its role and the hash of the whole
-/// handshake. So a proof is worthless in any other conversation, and for the other side.
+/// handshake. So a proof is worthless in any other session, and for the other side.
 final class JoinProof {
     private JoinProof() {}
 

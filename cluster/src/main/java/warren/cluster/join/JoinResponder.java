@@ -24,16 +24,16 @@ import warren.cluster.secret.Eviction;
 
 /// The member's side of the join exchange, `docs/protocols.md`. One object per accepted connection.
 /// Not thread-safe: only the stream's owner may call it. The owner closes connections that take
-/// longer than [#TIMEOUT_SECONDS], and asks [JoinLimiter] as these steps prove more.
+/// longer than [#TIMEOUT_SECONDS], and consults [JoinLimiter] after each stage of authentication.
 ///
 /// | state   | event                        | next    | steps                      |
 /// |---------|------------------------------|---------|----------------------------|
-/// | HELLO   | genuine HELLO                | PRESENT | Send ANSWER                |
+/// | HELLO   | authenticated HELLO          | PRESENT | Send ANSWER                |
 /// | HELLO   | anything else                | OVER    | Send REFUSED, Failed       |
 /// | PRESENT | PRESENT, proven and wanted   | INSTALL | Install                    |
 /// | PRESENT | PRESENT, not wanted          | OVER    | Send DENIED, Failed        |
 /// | INSTALL | installed, still a member    | OVER    | Send WELCOME … END, Done   |
-/// | INSTALL | installed, put out meanwhile | OVER    | Send DENIED, Failed        |
+/// | INSTALL | installed, evicted meanwhile | OVER    | Send DENIED, Failed        |
 /// | any     | anything else, the end       | OVER    | Failed                     |
 ///
 /// Until a HELLO has proved the secret, this side computes only hashes and one tag per secret, and
@@ -50,8 +50,8 @@ public final class JoinResponder implements AutoCloseable {
         OVER
     }
 
-    /// What the responder must know of its cluster. Called once the newcomer has proved the secret,
-    /// on the thread that owns the stream.
+    /// What the responder must know of its cluster. Called once the joining node has proved the
+    /// secret, on the thread that owns the stream.
     public interface Cluster {
         ClusterDescriptor descriptor();
 
@@ -72,7 +72,7 @@ public final class JoinResponder implements AutoCloseable {
     private final ClusterId cluster;
     private final List<ClusterSecret> secrets;
     private final Identity identity;
-    private final Cluster port;
+    private final Cluster membership;
     private final RandomGenerator random;
     private final JoinChannel channel = new JoinChannel();
     private State state = State.HELLO;
@@ -84,10 +84,10 @@ public final class JoinResponder implements AutoCloseable {
     /// Handles the frames instead of this class if the first one was REDEEM.
     private @Nullable RedemptionResponder redemption;
 
-    /// The secret that the newcomer proved; null before a genuine HELLO.
+    /// The secret that the joining node proved; null before an authenticated HELLO.
     private @Nullable ClusterSecret proved;
 
-    /// The newcomer that the owner is installing.
+    /// The joining node that the owner is installing.
     private @Nullable NodeId joiner;
 
     /// @param secrets the secrets that may join, newest first; at most four are tried. Not
@@ -97,17 +97,18 @@ public final class JoinResponder implements AutoCloseable {
             ClusterId cluster,
             List<ClusterSecret> secrets,
             Identity identity,
-            Cluster port,
+            Cluster membership,
             RandomGenerator random) {
         this.cluster = cluster;
         this.secrets =
                 List.copyOf(secrets.subList(0, Math.min(JoinLayout.MAX_SECRETS, secrets.size())));
         this.identity = identity;
-        this.port = port;
+        this.membership = membership;
         this.random = random;
     }
 
-    /// Decides on each genuine HELLO before it is answered, since answering is most of the work.
+    /// Decides on each authenticated HELLO before it is answered, since answering is most of the
+    /// work.
     public interface Gate {
         /// @param newest whether the HELLO proves the newest secret rather than an older one
         boolean admits(boolean newest);
@@ -131,7 +132,7 @@ public final class JoinResponder implements AutoCloseable {
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
     public List<JoinStep> onBytes(byte[] bytes) {
         List<JoinStep> steps = new ArrayList<>();
-        // the newcomer sends nothing after that
+        // the joining node sends nothing after that
         if (state == State.HELLO || state == State.PRESENT) {
             channel.append(bytes);
         }
@@ -148,29 +149,29 @@ public final class JoinResponder implements AutoCloseable {
         return steps;
     }
 
-    /// Answers the newcomer, which the owner has installed. Makes each step when it is asked for.
-    /// Denies the newcomer if it was evicted meanwhile. Call it once, after [JoinStep.Install].
+    /// Answers the joining node, which the owner has installed. Creates the steps lazily. Denies
+    /// the joining node if it was evicted meanwhile. Call it once, after [JoinStep.Install].
     public Iterator<JoinStep> installed() {
         if (state == State.OVER) { // the stream ended meanwhile
             return Collections.emptyIterator();
         }
         if (state != State.INSTALL) {
-            throw new IllegalStateException("nothing was to be installed");
+            throw new IllegalStateException("no Install step is pending");
         }
         state = State.OVER;
-        // Read this before judging: a node evicted with the newest secret is no longer a member
-        // then.
-        List<Epoch> epochs = port.epochs();
-        Denial objection = objection(Objects.requireNonNull(joiner), false);
-        if (objection != null) {
+        // Read the epochs before checking access: a node evicted with the newest secret is no
+        // longer a member then.
+        List<Epoch> epochs = membership.epochs();
+        Denial denial = checkAccess(Objects.requireNonNull(joiner), false);
+        if (denial != null) {
             List<JoinStep> steps = new ArrayList<>();
-            deny(objection, 0, steps);
+            deny(denial, 0, steps);
             return steps.iterator();
         }
-        List<KnownNode> known = port.known();
+        List<KnownNode> known = membership.known();
         byte[] proof = identity.sign(JoinProof.message(JoinLayout.RESPONDER_PROOF, handshakeHash));
-        byte[] welcome = JoinMessage.welcome(own(known), proof, port.descriptor(), epochs);
-        return new JoinResponse(channel, welcome, port.evictions(), known);
+        byte[] welcome = JoinMessage.welcome(own(known), proof, membership.descriptor(), epochs);
+        return new JoinResponse(channel, welcome, membership.evictions(), known);
     }
 
     /// Call it when the stream has ended.
@@ -198,7 +199,7 @@ public final class JoinResponder implements AutoCloseable {
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_REDEEM && issuer != null) {
             state = State.PRESENT;
             redemption = new RedemptionResponder(channel, identity, issuer);
-            steps.addAll(redemption.onRedeem(frame, port.descriptor(), gate, random));
+            steps.addAll(redemption.onRedeem(frame, membership.descriptor(), gate, random));
             if (steps.getLast() instanceof JoinStep.Failed) {
                 close();
             }
@@ -259,7 +260,7 @@ public final class JoinResponder implements AutoCloseable {
             refuse(JoinFailure.WRONG_SECRET, steps);
             return;
         }
-        byte[] network = JoinMessage.network(port.descriptor().network());
+        byte[] network = JoinMessage.network(membership.descriptor().network());
         if (!gate.admits(proved(secrets.getFirst()))) {
             handshake.close();
             fail(JoinFailure.CLOSED, steps);
@@ -284,9 +285,9 @@ public final class JoinResponder implements AutoCloseable {
         for (ClusterSecret secret : secrets) {
             JoinHandshake attempt = new JoinHandshake(JoinChannel.prologue(cluster));
             byte[] presharedKey = secret.toBytes();
-            boolean genuine = attempt.readFirst(presharedKey, message, theirs) != null;
+            boolean authenticated = attempt.readFirst(presharedKey, message, theirs) != null;
             Arrays.fill(presharedKey, (byte) 0);
-            if (genuine && matching == null) {
+            if (authenticated && matching == null) {
                 matching = attempt;
                 proved = secret;
             } else {
@@ -314,27 +315,27 @@ public final class JoinResponder implements AutoCloseable {
             return;
         }
         if (record.identity().equals(identity.key())) {
-            // This node itself: a private address of another one, at another site, is also its own.
+            // This node connected to itself: a node at another site has the same private address.
             fail(JoinFailure.CLOSED, steps);
             return;
         }
-        boolean newest = proved(port.epochs().getFirst().secret());
-        Denial objection = objection(record.id(), newest);
-        if (objection != null) {
-            deny(objection, 0, steps);
+        boolean newest = proved(membership.epochs().getFirst().secret());
+        Denial denial = checkAccess(record.id(), newest);
+        if (denial != null) {
+            deny(denial, 0, steps);
         } else {
-            admit(record, port.known(), steps);
+            admit(record, membership.known(), steps);
         }
     }
 
     /// Why a node may not have the newest secret; null if it may.
     ///
     /// @param newest whether it proved that secret, and so need not be a member yet
-    private @Nullable Denial objection(NodeId id, boolean newest) {
-        if (port.isEvicted(id)) {
+    private @Nullable Denial checkAccess(NodeId id, boolean newest) {
+        if (membership.isEvicted(id)) {
             return Denial.EVICTED;
         }
-        return newest || port.isMember(id) ? null : Denial.OUTDATED;
+        return newest || membership.isMember(id) ? null : Denial.OUTDATED;
     }
 
     private void admit(NodeRecord record, List<KnownNode> known, List<JoinStep> steps) {
@@ -369,7 +370,7 @@ public final class JoinResponder implements AutoCloseable {
                 return node.record();
             }
         }
-        throw new IllegalStateException("the nodes known lack this one");
+        throw new IllegalStateException("this node is missing from the known nodes");
     }
 
     private void send(byte[] message, List<JoinStep> steps) {
@@ -399,7 +400,7 @@ public final class JoinResponder implements AutoCloseable {
             case CLOSED -> "a join ended before it was complete";
             case EVICTED -> "a join of an evicted node was refused";
             case BAD_PROOF -> "a join without proof of identity was refused";
-            case OUTRUN -> "a join with an outdated record was sent back";
+            case OUTRUN -> "a join with an outdated record was refused";
             case UNWANTED -> "a join was cancelled by the joining node";
             case FULL -> "a join was refused because the cluster is full";
             case OUTDATED -> "a join with an outdated token was refused";

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.KnownNode;
 import warren.cluster.secret.Eviction;
 
-/// The messages that a newcomer gets once it is installed: WELCOME, EVICTIONS, NODES, END. Each
-/// message is made and sealed when it is asked for. So a newcomer that reads slowly makes us hold
-/// one message, not all: those of a full cluster have eight megabytes.
+/// The messages that a joining node gets once it is installed: WELCOME, EVICTIONS, NODES, END. Each
+/// message is built and sealed lazily. So a slow reader makes us hold one message, not all: those
+/// of a full cluster have eight megabytes.
 final class JoinResponse implements Iterator<JoinStep> {
     private final JoinChannel channel;
     private final Iterator<Eviction> evictions;

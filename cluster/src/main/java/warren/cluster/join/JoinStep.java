@@ -15,7 +15,7 @@ public sealed interface JoinStep {
     record Send(byte[] bytes) implements JoinStep {}
 
     /// Responder: install this node as a peer (and [Gossip#admit] it), then call
-    /// [JoinResponder#installed]. Its record is genuine, and it is the node at the other end.
+    /// [JoinResponder#installed]. Its record is verified, and it is the node at the other end.
     ///
     /// @param tag of the secret that it proved
     record Install(KnownNode joiner, int tag) implements JoinStep {}
@@ -41,6 +41,6 @@ public sealed interface JoinStep {
     /// @param sequence for [JoinFailure#OUTRUN] the number that a new record must exceed; else 0
     record Failed(JoinFailure reason, String message, long sequence) implements JoinStep {}
 
-    /// Responder: the newcomer has everything; close the stream.
+    /// Responder: the joining node has everything; close the stream.
     record Done() implements JoinStep {}
 }

@@ -21,7 +21,7 @@ import warren.cluster.secret.ClusterSecret;
 /// cluster id (5) | epoch (4) | secret (32) | seeds (HostPortCodec) | checksum (4)
 /// ```
 ///
-/// With the cluster id, the newcomer can sign its record for this cluster before it has met a
+/// With the cluster id, the joining node can sign its record for this cluster before it has met a
 /// member.
 ///
 /// @param cluster the cluster to join

@@ -9,8 +9,8 @@ import warren.net.IpPrefix;
 /// @param lamport the claim's age by the cluster's Lamport counter: one more than the highest that
 ///     the claimer had seen. Of two overlapping claims the smaller counter wins, then the smaller
 ///     node id
-/// @param asked whether this is only a question: nothing is routed by it, and every real claim
-///     beats it. The node turns it into a claim once no other has objected
+/// @param asked whether the claim is tentative: it installs no route and loses to any established
+///     claim. The node establishes it once no other has objected
 public record Claim(IpPrefix prefix, long lamport, boolean asked) {
     /// The highest counter. Whatever a member claims, there is room for the claims of all others.
     public static final long MAX_LAMPORT = 1L << 48;
@@ -23,11 +23,12 @@ public record Claim(IpPrefix prefix, long lamport, boolean asked) {
             throw new IllegalArgumentException("a Lamport counter is 1 to 2^48, not " + lamport);
         }
         if (asked && !prefix.isSingle()) {
-            throw new IllegalArgumentException("only a single address is asked for: " + prefix);
+            throw new IllegalArgumentException(
+                    "a tentative claim must be a single address: " + prefix);
         }
     }
 
-    /// A real claim, not a question.
+    /// An established claim.
     public Claim(IpPrefix prefix, long lamport) {
         this(prefix, lamport, false);
     }

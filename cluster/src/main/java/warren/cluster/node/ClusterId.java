@@ -3,7 +3,7 @@ package warren.cluster.node;
 
 import java.util.random.RandomGenerator;
 
-/// The 40 random bits that identify a cluster. `warren init` draws them; every node address
+/// The 40 random bits that identify a cluster. `warren init` generates them; every node address
 /// contains them. Not secret. Immutable.
 ///
 /// @param bits the id in the low 40 bits

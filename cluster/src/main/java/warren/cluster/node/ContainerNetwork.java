@@ -6,19 +6,19 @@ import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// A network that containers are on: the common one of a cluster, or a separate one, whose
-/// containers reach each other and nobody else. Immutable.
+/// A network that containers are on: the common one of a cluster, or an isolated one, whose
+/// containers reach only each other. Immutable.
 ///
 /// @param overlay the cluster's
-/// @param number 0 for the common network; separate ones count from 1
+/// @param number 0 for the common network; isolated ones count from 1
 public record ContainerNetwork(OverlayNetwork overlay, int number) {
     public boolean isCommon() {
         return number == 0;
     }
 
-    /// Its IPv4 addresses; the common network's hold those of the separate ones.
+    /// Its IPv4 addresses; the common network's prefix contains the isolated networks.
     public IpPrefix prefix() {
-        return isCommon() ? overlay.prefix() : overlay.separate(number);
+        return isCommon() ? overlay.prefix() : overlay.isolated(number);
     }
 
     /// Its IPv4 and its IPv6 addresses.
@@ -30,13 +30,13 @@ public record ContainerNetwork(OverlayNetwork overlay, int number) {
                         : NodeAddress.container(cluster, prefix()));
     }
 
-    /// How many IPv4 addresses it has to itself.
+    /// How many IPv4 addresses it has, without those of other networks.
     public long size() {
         IpPrefix setAside = setAside();
         return prefix().size() - (setAside == null ? 0 : setAside.size());
     }
 
-    /// What is among its addresses and belongs to others; null for nothing.
+    /// The part of its prefix that is reserved for isolated networks; null if there is none.
     public @Nullable IpPrefix setAside() {
         return isCommon() ? overlay.separate() : null;
     }
@@ -55,8 +55,8 @@ public record ContainerNetwork(OverlayNetwork overlay, int number) {
                 && !address.equals(prefix().last());
     }
 
-    /// What to ask for to be on this network: a certain address, or any of a separate network; null
-    /// for any of the common one.
+    /// The address request for a container on this network: a specific address, or the prefix of an
+    /// isolated network; null for any address of the common one.
     ///
     /// @throws IllegalArgumentException if the address is on another network
     public @Nullable IpPrefix wish(@Nullable IpAddress address) {

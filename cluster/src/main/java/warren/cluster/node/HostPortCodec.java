@@ -35,10 +35,10 @@ public final class HostPortCodec {
     }
 
     /// Reads to the end of `in`, which fails if an entry is invalid or if there are more than
-    /// `most`.
-    public static List<HostPort> read(WireReader in, int most) {
+    /// `limit`.
+    public static List<HostPort> read(WireReader in, int limit) {
         List<HostPort> hosts = new ArrayList<>();
-        while (in.remaining() > 0 && hosts.size() < most) {
+        while (in.remaining() > 0 && hosts.size() < limit) {
             String host = host(in);
             int port = in.u16();
             if (in.failed()) {

@@ -17,8 +17,8 @@ import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
 /// A node's long-lived keys: Ed25519 to sign, and X25519 to agree on a key with each other node,
-/// both from one seed. `warren init` or `warren join` makes them; they are kept for ever. Never
-/// printed; thread-safe until destroyed.
+/// both from one seed. `warren init` or `warren join` makes them; they never change. Never printed;
+/// thread-safe until destroyed.
 public final class Identity implements Destroyable {
     /// Bytes of the seed that RFC 8032 section 5.1.5 calls the private key.
     public static final int SEED_LENGTH = 32;

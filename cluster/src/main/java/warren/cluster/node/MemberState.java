@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /// How this node sees another. The codes are part of the protocol: append only.
 public enum MemberState {
     ALIVE(1),
-    /// It has not answered lately, or nobody has heard it since this agent started.
+    /// It has not answered lately, or has not been heard since this agent started.
     SUSPECT(2),
-    /// Nobody could reach it while it was suspect. It is still probed, slowly, for ever.
+    /// No node could reach it while it was suspect. It is still probed indefinitely, at a low rate.
     DEAD(3),
-    /// It said that it leaves the cluster.
+    /// It announced that it is leaving the cluster.
     LEFT(4),
-    /// It was dead, and a member removed it from the lists. If it speaks again, it comes back.
+    /// It was dead, and a member removed it from the lists. It returns if it sends again.
     FORGOTTEN(5);
 
     private final int code;
@@ -21,7 +21,7 @@ public enum MemberState {
         this.code = code;
     }
 
-    /// Whether the node counts as a node of the cluster: people see it, and its claims are valid.
+    /// Whether the node counts as a node of the cluster: it is displayed, and its claims are valid.
     public boolean isListed() {
         return this != LEFT && this != FORGOTTEN;
     }

@@ -18,8 +18,7 @@ import warren.net.IpAddress;
 /// ```
 ///
 /// Parsing does not check the signature: [#isSignedBy] does. Nor does it check whether the node
-/// owns the addresses, since that changes with the claims of all: who answers by these names has
-/// to.
+/// owns the addresses, since that depends on the claims of all nodes: the DNS server must check it.
 public final class NamePage {
     /// With its headers it fits a gossip datagram.
     public static final int MAX_LENGTH = 1032;
@@ -32,7 +31,7 @@ public final class NamePage {
 
     private static final int VERSION = 1;
 
-    /// The room for names beside a sequence number of any length.
+    /// The bytes left for names with the longest sequence number.
     private static final int ROOM =
             MAX_LENGTH - 1 - NodeId.LENGTH - 1 - 9 - IdentityKey.SIGNATURE_LENGTH;
 
@@ -62,7 +61,7 @@ public final class NamePage {
             ClusterId cluster) {
         if (number < 0 || number >= MAX_PAGES || !fit(names)) {
             throw new IllegalArgumentException(
-                    "page " + number + " does not take " + names.size() + " names");
+                    "page " + number + " cannot hold " + names.size() + " names");
         }
         NodeId node = identity.key().id();
         WireWriter body = new WireWriter().u8(VERSION).put(node).u8(number).varint(sequence);
@@ -101,8 +100,8 @@ public final class NamePage {
             }
             names.add(new NamedAddress(name, IpAddress.of(address)));
         }
-        boolean sound = in.isDone() && version == VERSION && number < MAX_PAGES;
-        return sound ? new NamePage(bytes.clone(), node, number, sequence, names) : null;
+        boolean valid = in.isDone() && version == VERSION && number < MAX_PAGES;
+        return valid ? new NamePage(bytes.clone(), node, number, sequence, names) : null;
     }
 
     /// Whether this identity signed it for this cluster. Takes half a millisecond.

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import warren.net.IpAddress;
 
-/// What a container is called, and its IPv4 address; the IPv6 one follows from it. Immutable.
+/// A container's name and IPv4 address; the IPv6 address is derived from it. Immutable.
 ///
 /// @param name one or more DNS labels, in lower case, as [#ofTitle] makes it
 public record NamedAddress(String name, IpAddress address) implements Comparable<NamedAddress> {
@@ -28,14 +28,13 @@ public record NamedAddress(String name, IpAddress address) implements Comparable
         }
     }
 
-    /// Whether this can be asked for in DNS and is in lower case. Underscores are in the names of
-    /// many containers, and resolvers take them.
+    /// Whether this is a valid DNS name in lower case. Underscores are allowed: many container
+    /// names have them, and resolvers accept them.
     public static boolean isName(String text) {
         return text.length() <= MAX_LENGTH && NAME.matcher(text).matches();
     }
 
-    /// The name by which people's name for a container or node is asked for. [#isName] tells
-    /// whether it is one.
+    /// The DNS form of a container's or node's name. [#isName] tells whether the result is valid.
     public static String ofTitle(String title) {
         return title.toLowerCase(Locale.ROOT);
     }

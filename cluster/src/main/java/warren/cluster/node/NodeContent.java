@@ -5,13 +5,13 @@ import java.util.List;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
 
-/// What a node says of itself, before it is signed. Immutable. The codec's limits apply, so that a
-/// record always fits one gossip datagram.
+/// A node's description of itself, before it is signed. Immutable. The codec's limits apply, so
+/// that a record always fits one gossip datagram.
 ///
 /// @param sequence larger in each record of a node; persisted, never reused
-/// @param instance drawn at each start of the agent ([Instance]); distinguishes a clone from a
+/// @param instance generated at each start of the agent ([Instance]); distinguishes a clone from a
 ///     restart
-/// @param name the node's name, for people; 1 to [#MAX_NAME_LENGTH] letters, digits, `.`, `_`, `-`
+/// @param name the node's name, for display; 1 to [#MAX_NAME_LENGTH] letters, digits, `.`, `_`, `-`
 /// @param wireguardKey the key that peers configure now
 /// @param endpoints where WireGuard listens on the underlay, best first; at most [#MAX_ENDPOINTS]
 /// @param joinPort the TCP port of the join listener on those hosts
@@ -68,7 +68,7 @@ public record NodeContent(
         }
     }
 
-    /// The content of a node that stays, trusts no subnet and needs no relay.
+    /// The content of a node that is not leaving, trusts no subnet and needs no relay.
     public NodeContent(
             long sequence,
             long instance,

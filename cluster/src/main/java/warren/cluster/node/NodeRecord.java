@@ -14,7 +14,7 @@ import warren.net.PublicKey;
 /// fields that its version does not know. Immutable.
 ///
 /// Parsing does not check the signature: [#isSignedFor] does. [RecordJudge] calls it before a
-/// record is stored, so stored records are genuine.
+/// record is stored, so stored records are verified.
 public final class NodeRecord implements ParsedRecord {
     /// The longest record: with its headers it fits the 1100 bytes of a gossip datagram.
     public static final int MAX_LENGTH = 1032;

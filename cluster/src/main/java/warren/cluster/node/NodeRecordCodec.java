@@ -46,8 +46,8 @@ public final class NodeRecordCodec {
     private static final int EPOCHS = 9;
     private static final int LEAVING = 16;
 
-    /// Claims that are only questions. A node that does not know this field need not answer them.
-    private static final int ASKED = 20;
+    /// Tentative claims. A node that does not know this field need not answer them.
+    private static final int TENTATIVE_CLAIMS = 20;
 
     private static final int TRUSTED = 21;
     private static final int RELAYS = 22;
@@ -89,9 +89,9 @@ public final class NodeRecordCodec {
         if (content.leaving()) {
             out.field(LEAVING, new byte[0]);
         }
-        byte[] asked = claims(content.claims(), true);
-        if (asked.length > 0) {
-            out.field(ASKED, asked);
+        byte[] tentative = claims(content.claims(), true);
+        if (tentative.length > 0) {
+            out.field(TENTATIVE_CLAIMS, tentative);
         }
         if (!content.trusted().isEmpty()) {
             WireWriter trusted = new WireWriter();
@@ -161,10 +161,10 @@ public final class NodeRecordCodec {
                         fields.nextKey);
     }
 
-    private static byte[] claims(List<Claim> claims, boolean asked) {
+    private static byte[] claims(List<Claim> claims, boolean tentative) {
         WireWriter out = new WireWriter();
         for (Claim claim : claims) {
-            if (claim.asked() == asked) {
+            if (claim.asked() == tentative) {
                 prefix(out, claim.prefix()).varint(claim.lamport());
             }
         }
@@ -202,7 +202,7 @@ public final class NodeRecordCodec {
                 case CLAIMS -> readClaims(in, false);
                 case EPOCHS -> epochs = epochs(in);
                 case LEAVING -> leaving = true;
-                case ASKED -> readClaims(in, true);
+                case TENTATIVE_CLAIMS -> readClaims(in, true);
                 case TRUSTED -> readTrusted(in);
                 case RELAYS -> {
                     while (in.remaining() > 0 && relays.size() < NodeContent.MAX_RELAYS) {
@@ -250,19 +250,19 @@ public final class NodeRecordCodec {
             return in.failed() ? null : new PublicKey(key);
         }
 
-        private void readClaims(WireReader in, boolean asked) {
+        private void readClaims(WireReader in, boolean tentative) {
             while (in.remaining() > 0) {
                 IpPrefix prefix = prefix(in);
                 long lamport = in.varint();
                 if (in.failed()
                         || prefix == null
-                        || (asked && !prefix.isSingle())
+                        || (tentative && !prefix.isSingle())
                         || lamport < 1
                         || lamport > Claim.MAX_LAMPORT) {
                     in.fail();
                     return;
                 }
-                claims.add(new Claim(prefix, lamport, asked));
+                claims.add(new Claim(prefix, lamport, tentative));
                 if (claims.size() > NodeContent.MAX_CLAIMS) {
                     in.fail();
                 }
@@ -280,7 +280,7 @@ public final class NodeRecordCodec {
             }
         }
 
-        /// Null and a failure where the bytes are no IPv4 prefix in its one form.
+        /// Returns null and fails `in` unless the bytes are an IPv4 prefix in canonical form.
         private static @Nullable IpPrefix prefix(WireReader in) {
             byte[] address = in.take(4);
             int length = in.u8();

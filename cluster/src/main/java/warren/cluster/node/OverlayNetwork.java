@@ -9,8 +9,8 @@ import warren.net.IpPrefix;
 /// The containers' IPv4 network, such as `10.100.0.0/16`. `warren init` chooses it; it is the same
 /// on every node of a cluster. Immutable.
 ///
-/// Its last quarter is set aside for separate networks. An address says which network it is in, so
-/// all nodes agree without a word.
+/// Its last quarter is set aside for isolated networks. An address says which network it is in, so
+/// all nodes agree without coordination.
 ///
 /// @param prefix an IPv4 prefix of length [#MIN_LENGTH] to [#MAX_LENGTH]
 /// @param flat whether nothing is set aside, as in clusters migrated from state format 1, whose
@@ -28,8 +28,8 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
 
     public static final int MIN_BLOCK_LENGTH = 30;
 
-    /// How much longer the prefixes of separate networks are. In a `/16` they are `/24`.
-    private static final int SEPARATE_BITS = 8;
+    /// How much longer the prefixes of isolated networks are. In a `/16` they are `/24`.
+    private static final int ISOLATED_BITS = 8;
 
     /// RFC 6890's special blocks that cannot hold containers, because they are never unicast or
     /// never routed.
@@ -82,37 +82,37 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         return prefix.contains(claim.prefix()) && claim.prefix().length() >= blockLength();
     }
 
-    /// The network of all containers that are on no separate one.
+    /// The network of all containers that are not on an isolated one.
     public ContainerNetwork common() {
         return new ContainerNetwork(this, 0);
     }
 
-    /// Where the separate networks are: the last quarter. Null if flat, or too small for any.
+    /// Where the isolated networks are: the last quarter. Null if flat, or too small for any.
     public @Nullable IpPrefix separate() {
-        if (flat || prefix.length() > MAX_LENGTH - SEPARATE_BITS) {
+        if (flat || prefix.length() > MAX_LENGTH - ISOLATED_BITS) {
             return null;
         }
         long start = prefix.address().low() + prefix.size() / 4 * 3;
         return new IpPrefix(IpAddress.v4((int) start), prefix.length() + 2);
     }
 
-    /// One of the separate networks, which are all of the same size.
+    /// One of the isolated networks, which are all of the same size.
     ///
     /// @param number from 1
-    IpPrefix separate(int number) {
-        int length = prefix.length() + SEPARATE_BITS;
+    IpPrefix isolated(int number) {
+        int length = prefix.length() + ISOLATED_BITS;
         long start = prefix.address().low() + prefix.size() / 4 * 3;
         return new IpPrefix(IpAddress.v4((int) (start + ((number - 1L) << (32 - length)))), length);
     }
 
     /// The network that an IPv4 address is on.
     public ContainerNetwork around(IpAddress address) {
-        IpPrefix separate = separate();
-        if (separate == null || !separate.contains(address)) {
+        IpPrefix isolated = separate();
+        if (isolated == null || !isolated.contains(address)) {
             return common();
         }
-        long distance = address.low() - separate.address().low();
-        int bits = 32 - prefix.length() - SEPARATE_BITS;
+        long distance = address.low() - isolated.address().low();
+        int bits = 32 - prefix.length() - ISOLATED_BITS;
         return new ContainerNetwork(this, 1 + (int) (distance >> bits));
     }
 
@@ -127,7 +127,7 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         }
     }
 
-    /// Which networks there are, for people.
+    /// Describes the available networks, for messages.
     public String networks() {
         if (flat) {
             return prefix

@@ -3,7 +3,7 @@ package warren.cluster.node;
 
 import org.jspecify.annotations.Nullable;
 
-/// Decides which records to store: genuine ones, the newest of each node. Verifies a signature only
+/// Decides which records to store: the newest verified one of each node. Verifies a signature only
 /// if the record would be stored; a record that is older or already held costs nothing. Not final,
 /// so that simulated nodes can share parsed and verified records.
 public class RecordJudge {
@@ -11,7 +11,7 @@ public class RecordJudge {
     public static final int MAX_RECORDS = 8192;
 
     public enum Offer {
-        /// Genuine, and newer than the held one or of an unknown node.
+        /// Verified, and newer than the held one or of an unknown node.
         TAKEN,
         /// Identical to the held one.
         SAME,

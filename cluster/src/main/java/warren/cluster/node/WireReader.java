@@ -35,7 +35,7 @@ public final class WireReader {
         return !failed && at == end;
     }
 
-    /// Marks the data as invalid, for good.
+    /// Marks the data as invalid, permanently.
     public void fail() {
         failed = true;
     }

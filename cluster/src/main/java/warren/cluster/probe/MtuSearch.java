@@ -7,21 +7,21 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// Finds the MTU of one path and follows its changes. Chooses the sizes of questions, and is told
+/// Finds the MTU of one path and follows its changes. Chooses the sizes of probes, and is told
 /// which of them were answered. A size is that of the whole IP packet.
 ///
-/// Questions are asked in rounds. Each round ends with the smallest possible question. If that one
-/// is answered and a larger one is not, the larger one did not fit. If nothing is answered, nothing
-/// is learnt. So a slow or broken path, or a busy peer, is not mistaken for a small MTU.
+/// Probes are sent in rounds. Each round ends with the smallest possible probe. If that one is
+/// answered and a larger one is not, the larger one did not fit. If nothing is answered, nothing is
+/// learnt. So a slow or broken path, or a busy peer, is not mistaken for a small MTU.
 public final class MtuSearch {
     /// Every IPv6 path carries this: RFC 8200 section 5. Smaller MTUs are not searched for.
-    static final int LEAST_MTU = 1280;
+    static final int MIN_MTU = 1280;
 
-    /// The size that stands for the smallest possible question.
+    /// The size that stands for the smallest possible probe.
     public static final int SMALL = 0;
 
     /// The MTUs of Ethernet, PPPoE and common tunnels. Most paths have one of these.
-    private static final List<Integer> USUAL = List.of(1500, 1492, 1480, 1420, 1400);
+    private static final List<Integer> COMMON_MTUS = List.of(1500, 1492, 1480, 1420, 1400);
 
     /// A round divides the remaining range into this many parts.
     private static final int PARTS = 8;
@@ -30,12 +30,12 @@ public final class MtuSearch {
     /// lost, this happens by chance every few hours; the search then finds the same size again.
     private static final int MAX_LOSSES = 3;
 
-    /// How long to wait for the smallest question's answer, and after it for the others.
+    /// How long to wait for the reply to the smallest probe, and after it for the others.
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// How often to try whether the MTU has grown.
+    /// How often to check whether the MTU has grown.
     private static final long GROWTH_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private int ceiling;
@@ -45,7 +45,7 @@ public final class MtuSearch {
     private int low;
     private int high;
 
-    private boolean asking;
+    private boolean probing;
     private final NavigableSet<Integer> unanswered = new TreeSet<>();
     private int best;
     private int losses;
@@ -67,22 +67,22 @@ public final class MtuSearch {
 
     /// Sets the MTU of the path's first link. If it has changed, the search starts again.
     public void ceiling(int size, long nowNanos) {
-        if (Math.max(size, LEAST_MTU) == ceiling) {
+        if (Math.max(size, MIN_MTU) == ceiling) {
             return;
         }
-        ceiling = Math.max(size, LEAST_MTU);
+        ceiling = Math.max(size, MIN_MTU);
         mtu = Math.min(mtu, ceiling);
         low = 0;
         high = 0;
-        asking = false;
+        probing = false;
         losses = 0;
         dueNanos = nowNanos;
         growthNanos = nowNanos;
     }
 
-    /// Notes that a question of the current round was answered.
+    /// Notes that a probe of the current round was answered.
     public void answered(int size, long nowNanos) {
-        if (!asking || !unanswered.remove(size)) {
+        if (!probing || !unanswered.remove(size)) {
             return;
         }
         best = Math.max(best, size);
@@ -93,24 +93,24 @@ public final class MtuSearch {
         }
     }
 
-    /// Returns the sizes to ask now, in this order. There are none before [#dueNanos], nor when the
-    /// MTU has just been found or confirmed.
+    /// Returns the sizes to probe now, in this order. There are none before [#dueNanos], nor when
+    /// the MTU has just been found or confirmed.
     ///
     /// @param pauseNanos the time until it is confirmed again
     public List<Integer> next(long nowNanos, long pauseNanos) {
         if (dueNanos - nowNanos > 0) {
             return List.of();
         }
-        if (asking) {
-            asking = false;
-            if (!conclude(nowNanos)) {
+        if (probing) {
+            probing = false;
+            if (!finishRound(nowNanos)) {
                 dueNanos = nowNanos + pauseNanos;
                 return List.of();
             }
         } else if (mtu > 0 && mtu < ceiling && growthNanos - nowNanos <= 0) {
             search(mtu, ceiling, nowNanos);
         }
-        return ask(nowNanos);
+        return startRound(nowNanos);
     }
 
     private void search(int passing, int largest, long nowNanos) {
@@ -123,8 +123,8 @@ public final class MtuSearch {
         return high - low > 1;
     }
 
-    /// Evaluates the finished round. Returns whether to ask more at once.
-    private boolean conclude(long nowNanos) {
+    /// Evaluates the finished round. Returns whether to start another at once.
+    private boolean finishRound(long nowNanos) {
         if (best == 0 && unanswered.contains(SMALL)) {
             return false; // the peer does not answer
         }
@@ -138,7 +138,7 @@ public final class MtuSearch {
         } else if (++losses < MAX_LOSSES) {
             return true;
         } else {
-            search(LEAST_MTU, inUse(), nowNanos);
+            search(MIN_MTU, inUse(), nowNanos);
         }
         if (isSearching()) {
             return true;
@@ -152,8 +152,8 @@ public final class MtuSearch {
         return mtu == 0 ? ceiling : mtu;
     }
 
-    private List<Integer> ask(long nowNanos) {
-        asking = true;
+    private List<Integer> startRound(long nowNanos) {
+        probing = true;
         dueNanos = nowNanos + TIMEOUT_NANOS;
         best = 0;
         unanswered.clear();
@@ -162,7 +162,7 @@ public final class MtuSearch {
             unanswered.add(inUse());
             return List.copyOf(unanswered.descendingSet());
         }
-        USUAL.stream().filter(size -> low < size && size < high).forEach(unanswered::add);
+        COMMON_MTUS.stream().filter(size -> low < size && size < high).forEach(unanswered::add);
         int step = unanswered.size() > 1 ? high - low : Math.max(1, (high - low) / PARTS);
         for (int size = high - 1; size > low; size -= step) {
             unanswered.add(size);

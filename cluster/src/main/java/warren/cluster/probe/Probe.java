@@ -10,14 +10,14 @@ import warren.cluster.node.WireWriter;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// A question to a peer, or the answer to one. Immutable.
+/// A probe request to a peer, or its reply. Immutable.
 ///
-/// @param size the length of the question's datagram, without IP and UDP headers
-/// @param counter identifies the question; its answer repeats it
-/// @param seen in an answer, the address and port from which the question came; null in a question
+/// @param size the length of the request's datagram, without IP and UDP headers
+/// @param counter identifies the request; its reply repeats it
+/// @param seen in a reply, the address and port from which the request came; null in a request
 public record Probe(int size, long counter, @Nullable Endpoint seen) {
-    /// The length of every answer and of the shortest question. So an answer is never longer than
-    /// its question.
+    /// The length of every reply and of the shortest request. So a reply is never longer than its
+    /// request.
     public static final int LENGTH = 57;
 
     /// The first four bytes. WireGuard ignores such datagrams: its own begin with 1 to 4.
@@ -55,8 +55,8 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
         return new WireReader(datagram, Math.min(7, datagram.length), datagram.length).u64();
     }
 
-    /// The bytes of a datagram that [#read] needs; null if it is no whole probe. The rest of a
-    /// question is there for its length alone.
+    /// The bytes of a datagram that [#read] needs; null if it is not a complete probe. The rest of
+    /// a request is padding.
     public static byte @Nullable [] head(byte[] datagram) {
         if (datagram.length < LENGTH) {
             return null;

@@ -20,8 +20,8 @@ import warren.wireguard.X25519;
 /// tag(x) = the first 8 bytes of keyed BLAKE2s(key, WireGuard key of x)
 /// ```
 ///
-/// Each probe contains its sender's tag, so a node never accepts its own probes when somebody sends
-/// them back.
+/// Each probe contains its sender's tag, so a node never accepts its own probes when they are
+/// reflected.
 public final class ProbeKey implements Destroyable {
     private static final byte[] LABEL = "warren probe 1".getBytes(US_ASCII);
     private static final int TAG_LENGTH = 8;

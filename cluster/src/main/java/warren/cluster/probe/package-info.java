@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Path probes: nodes ask each other questions outside the tunnel, and learn from the answers what
+/// Path probes: nodes exchange requests and replies outside the tunnel, and learn from them what
 /// the path between them can carry. `docs/protocols.md` describes the format.
 @NullMarked
 package warren.cluster.probe;

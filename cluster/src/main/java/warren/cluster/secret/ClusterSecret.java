@@ -50,8 +50,8 @@ public final class ClusterSecret implements Destroyable {
     }
 
     /// The number by which records and datagrams name the secret. It is a hash, since two nodes may
-    /// draw secrets with the same number at the same time. The first secret of a cluster has no
-    /// rival, so its tag is its number.
+    /// generate secrets with the same number at the same time. The first secret of a cluster cannot
+    /// conflict with another, so its tag is its number.
     public int tag() {
         return tag;
     }

@@ -14,7 +14,7 @@ import warren.cluster.node.WireWriter;
 public record Epoch(ClusterSecret secret, @Nullable Rotation rotation) {
     public Epoch {
         if (rotation != null && !rotation.isOf(secret)) {
-            throw new IllegalArgumentException("a rotation of another secret");
+            throw new IllegalArgumentException("the rotation belongs to another secret");
         }
     }
 

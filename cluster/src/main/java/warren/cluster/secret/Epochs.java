@@ -12,31 +12,31 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeId;
 
-/// The line of secrets that a node holds, newest first. A statement links each to the one before
-/// it. Also decides which of two lines two nodes continue with. Immutable, except that the owner
+/// The chain of secrets that a node holds, newest first. A statement links each to the one before
+/// it. Also decides which of two chains two nodes continue with. Immutable, except that the owner
 /// may wipe the secrets.
 public record Epochs(List<Epoch> held) {
     /// The newest, and three before it for nodes that were down.
     public static final int KEPT = 4;
 
-    /// What a node does after comparing its line with another node's.
+    /// What a node does after comparing its chain with another node's.
     public enum Choice {
         /// Both have the same newest secret.
         SAME,
-        /// Keep our own line.
+        /// Keep our own chain.
         OURS,
-        /// Take over the other's line, with its members and evictions.
+        /// Adopt the other's chain, with its members and evictions.
         THEIRS,
-        /// Draw one more secret: each line evicts a node that the other does not.
+        /// Generate one more secret: each chain evicts a node that the other does not.
         BOTH,
-        /// Stay apart: neither side accepts the other's line. People have to decide.
+        /// Stay apart: neither side accepts the other's chain. An operator must decide.
         APART
     }
 
     public Epochs {
         held = List.copyOf(held);
         if (held.isEmpty()) {
-            throw new IllegalArgumentException("a node holds a secret");
+            throw new IllegalArgumentException("at least one secret is required");
         }
     }
 
@@ -52,11 +52,11 @@ public record Epochs(List<Epoch> held) {
         return held.stream().anyMatch(epoch -> epoch.tag() == tag);
     }
 
-    /// This line with one more secret at its head.
+    /// This chain with one more secret at its head.
     public Epochs with(Epoch next) {
-        List<Epoch> line = new ArrayList<>(held.subList(0, Math.min(KEPT - 1, held.size())));
-        line.addFirst(next);
-        return new Epochs(line);
+        List<Epoch> chain = new ArrayList<>(held.subList(0, Math.min(KEPT - 1, held.size())));
+        chain.addFirst(next);
+        return new Epochs(chain);
     }
 
     /// Whether each secret follows the next by a statement that its author signed.
@@ -74,24 +74,24 @@ public record Epochs(List<Epoch> held) {
         return held.size() <= KEPT;
     }
 
-    /// Decides between this node's line and another's. An evicted node may have misled the other:
-    /// it knows old secrets, even a member's that lost, and can name any members it likes. So we
-    /// take over a line only on two conditions. First, members drew its secrets and decided its
-    /// evictions. Second, it evicts every node that our own line evicts, without exception:
+    /// Decides between this node's chain and another's. An evicted node may have misled the other:
+    /// it knows old secrets, including those of discarded rotations, and can list any members. So
+    /// we adopt a chain only on two conditions. First, members generated its secrets and decided
+    /// its evictions. Second, it evicts every node that our own chain evicts, without exception:
     /// otherwise an evicted node could return by having its evictor evicted.
     ///
-    /// The same node evicted by others is another eviction. Otherwise an identity that an evicted
-    /// node made up could evict it too, and its line would seem to contain our eviction. Lines
-    /// with different evictions are joined, for the members that both know.
+    /// Evictions of one node by different authors are distinct. Otherwise an identity that an
+    /// evicted node forged could evict it too, and its chain would seem to contain our eviction.
+    /// Chains with different evictions are merged, for the members that both know.
     ///
     /// @param ours the members, according to this node
     /// @param others the members, according to the other
-    /// @param earlier the nodes that were evicted before the lines parted: to evict them again
+    /// @param earlier the nodes that were evicted before the chains diverged: to evict them again
     ///     changes nothing
     public Choice choose(
             Epochs theirs, Set<IdentityKey> ours, Set<IdentityKey> others, Set<NodeId> earlier) {
         if (newest().secret().equals(theirs.newest().secret())) {
-            // A newcomer with a token knows only the newest secret.
+            // A joining node with a token knows only the newest secret.
             return theirs.held.size() > held.size() ? Choice.THEIRS : Choice.SAME;
         }
         if (theirs.secrets().contains(newest().secret())) {
@@ -105,15 +105,16 @@ public record Epochs(List<Epoch> held) {
         }
         List<Rotation> ourSteps = since(theirs);
         List<Rotation> theirSteps = theirs.since(this);
-        Set<Eviction> ourOut = evictions(ourSteps, earlier);
-        Set<Eviction> theirOut = evictions(theirSteps, earlier);
-        if (!isDecidedBy(ours, theirOut, ourOut) || !isDecidedBy(others, ourOut, theirOut)) {
+        Set<Eviction> ourEvictions = evictions(ourSteps, earlier);
+        Set<Eviction> theirEvictions = evictions(theirSteps, earlier);
+        if (!isDecidedBy(ours, theirEvictions, ourEvictions)
+                || !isDecidedBy(others, ourEvictions, theirEvictions)) {
             return Choice.APART;
         }
-        boolean oursWillDo = isGeneratedBy(others, ourSteps);
-        boolean theirsWillDo = isGeneratedBy(ours, theirSteps);
-        boolean takeOurs = oursWillDo && ourOut.containsAll(theirOut);
-        boolean takeTheirs = theirsWillDo && theirOut.containsAll(ourOut);
+        boolean oursAcceptable = isGeneratedBy(others, ourSteps);
+        boolean theirsAcceptable = isGeneratedBy(ours, theirSteps);
+        boolean takeOurs = oursAcceptable && ourEvictions.containsAll(theirEvictions);
+        boolean takeTheirs = theirsAcceptable && theirEvictions.containsAll(ourEvictions);
         if (takeOurs && takeTheirs) {
             boolean greater = ourSteps.getLast().isGreaterThan(theirSteps.getLast());
             return greater ? Choice.OURS : Choice.THEIRS;
@@ -121,25 +122,29 @@ public record Epochs(List<Epoch> held) {
         if (takeOurs || takeTheirs) {
             return takeOurs ? Choice.OURS : Choice.THEIRS;
         }
-        if (oursWillDo && theirsWillDo) {
+        if (oursAcceptable && theirsAcceptable) {
             return Choice.BOTH;
         }
-        // One side does not take what an evicted node drew, so the other draws the next secret. Its
-        // list of members will replace the other's, and an evicted node may have changed it.
-        Set<NodeId> out = new HashSet<>(earlier);
-        ourOut.forEach(eviction -> out.add(eviction.evicted()));
-        theirOut.forEach(eviction -> out.add(eviction.evicted()));
-        if (oursWillDo == theirsWillDo || !without(ours, out).equals(without(others, out))) {
+        // One side rejects a secret that an evicted node generated, so the other generates the next
+        // secret. Its list of members will replace the other's, and an evicted node may have
+        // changed it.
+        Set<NodeId> evicted = new HashSet<>(earlier);
+        ourEvictions.forEach(eviction -> evicted.add(eviction.evicted()));
+        theirEvictions.forEach(eviction -> evicted.add(eviction.evicted()));
+        if (oursAcceptable == theirsAcceptable
+                || !without(ours, evicted).equals(without(others, evicted))) {
             return Choice.APART;
         }
-        return oursWillDo ? Choice.BOTH : Choice.OURS;
+        return oursAcceptable ? Choice.BOTH : Choice.OURS;
     }
 
-    private static Set<IdentityKey> without(Set<IdentityKey> members, Set<NodeId> out) {
-        return members.stream().filter(key -> !out.contains(key.id())).collect(Collectors.toSet());
+    private static Set<IdentityKey> without(Set<IdentityKey> members, Set<NodeId> evicted) {
+        return members.stream()
+                .filter(key -> !evicted.contains(key.id()))
+                .collect(Collectors.toSet());
     }
 
-    /// Whether members drew all these secrets.
+    /// Whether members generated all these secrets.
     private static boolean isGeneratedBy(Set<IdentityKey> members, List<Rotation> steps) {
         return steps.stream().allMatch(step -> members.contains(step.author()));
     }

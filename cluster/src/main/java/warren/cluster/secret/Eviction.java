@@ -19,7 +19,7 @@ import warren.cluster.node.WireWriter;
 /// evicted node's id (10) | length (1) | name | author's identity (32) | signature (64)
 /// ```
 ///
-/// A node that joins two lines with a new secret copies the evictions of both. Because of the
+/// A node that merges two chains with a new secret copies the evictions of both. Because of the
 /// signatures, it does not have to vouch for what others decided. Reading does not check them;
 /// [#isSignedFor] does.
 public final class Eviction {
@@ -44,7 +44,7 @@ public final class Eviction {
         this.signature = signature;
     }
 
-    /// @param name the node's name, for people
+    /// @param name the node's name, for display
     public static Eviction sign(NodeId evicted, String name, Identity author, ClusterId cluster) {
         byte[] signature = author.sign(signed(evicted, name, author.key(), cluster));
         return new Eviction(evicted, name, author.key(), signature);

@@ -15,7 +15,7 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
 /// The statement that a new secret follows another, and which nodes were evicted with it. The node
-/// that drew the secret signs it. It names the secret by a hash, so it is not secret itself.
+/// that generated the secret signs it. It names the secret by a hash, so it is not secret itself.
 /// Immutable.
 ///
 /// ```
@@ -80,8 +80,8 @@ public final class Rotation {
         }
         WireReader in = body(bytes);
         Rotation rotation = new Rotation(bytes.clone(), in);
-        boolean sane = in.isDone() && rotation.number > 1;
-        return sane && !rotation.evicts(rotation.author.id()) ? rotation : null;
+        boolean valid = in.isDone() && rotation.number > 1;
+        return valid && !rotation.evicts(rotation.author.id()) ? rotation : null;
     }
 
     private static WireReader body(byte[] bytes) {

@@ -71,7 +71,7 @@ public final class StateFiles {
     }
 
     /// Secrets and evictions share one file, so that an eviction is never saved without the secret
-    /// drawn with it.
+    /// generated with it.
     public static byte[] secrets(SecretsFile content) {
         WireWriter out = new WireWriter().put(content.cluster.toBytes());
         out.u8(content.epochs.size());
@@ -231,7 +231,7 @@ public final class StateFiles {
         if (end < HEADER_LENGTH
                 || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
                 || file[MAGIC.length] != kind) {
-            throw new IllegalArgumentException("this is no " + what + " of warren");
+            throw new IllegalArgumentException("not a Warren " + what);
         }
         if (version(file) != version) {
             throw new IllegalArgumentException(

@@ -22,13 +22,13 @@ import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// How nodes settle their claims: single addresses asked for in another's block, blocks that stay
-/// empty, records that are full. Plans communicate only through records, as over gossip; time is a
-/// parameter.
+/// How nodes settle their claims: single addresses requested in another node's block, blocks that
+/// stay empty, records that are full. Plans communicate only through records, as over gossip; time
+/// is a parameter.
 final class AddressClaimsTest {
     private static final long SETTLE = AddressPlan.SETTLE_NANOS;
     private static final long EMPTY = AddressPlan.EMPTY_NANOS;
-    private static final List<Member> NOBODY = List.of();
+    private static final List<Member> NO_PEERS = List.of();
 
     private final Identity self = Nodes.identity(1);
     private final Identity other = Nodes.identity(2);
@@ -37,12 +37,12 @@ final class AddressClaimsTest {
 
     @Test
     void anAddressInAnothersBlockIsAskedForAndThenHeld() {
-        owner.prepare(NOBODY, 0);
+        owner.prepare(NO_PEERS, 0);
         IpAddress wanted = inBlockOf(owner, 40);
         Allocation.Wait wait =
                 assertInstanceOf(
                         Allocation.Wait.class, plan.allocate("a", wanted, seen(other, owner), 0));
-        assertEquals(2 * SETTLE, wait.untilNanos(), "there and back");
+        assertEquals(2 * SETTLE, wait.untilNanos(), "a round trip");
         assertTrue(plan.claims().getFirst().asked());
         assertEquals(List.of(), owner.resolve(seen(self, plan), 1));
         assertEquals(List.of(), plan.resolve(seen(other, owner), 2));
@@ -51,7 +51,7 @@ final class AddressClaimsTest {
 
         for (int i = 0; i < 62; i++) {
             IpAddress next = given(owner.allocate("c" + i, null, seen(self, plan), 3 * SETTLE + i));
-            assertFalse(next.equals(wanted), "the owner goes round it");
+            assertFalse(next.equals(wanted), "the owner skips it");
         }
         Allocation.Refused refused =
                 assertInstanceOf(
@@ -62,13 +62,16 @@ final class AddressClaimsTest {
 
     @Test
     void anAddressThatTheOwnerHasGivenOutIsRefusedAndNeverTakenFromIt() {
-        owner.prepare(NOBODY, 0);
-        IpAddress used = given(owner.allocate("theirs", null, NOBODY, 0));
+        owner.prepare(NO_PEERS, 0);
+        IpAddress used = given(owner.allocate("theirs", null, NO_PEERS, 0));
         assertInstanceOf(Allocation.Wait.class, plan.allocate("a", used, seen(other, owner), 0));
-        assertEquals(List.of(), owner.resolve(seen(self, plan), 1), "a question isolates nobody");
+        assertEquals(
+                List.of(),
+                owner.resolve(seen(self, plan), 1),
+                "a tentative claim causes no conflict");
         assertTrue(owner.claims().contains(new Claim(IpPrefix.of(used), 1)), "the answer");
         assertEquals(List.of(), plan.resolve(seen(other, owner), 2));
-        assertEquals(List.of(), plan.claims(), "taken back");
+        assertEquals(List.of(), plan.claims(), "withdrawn");
         Allocation.Refused refused =
                 assertInstanceOf(
                         Allocation.Refused.class,
@@ -82,12 +85,12 @@ final class AddressClaimsTest {
         for (int i = 0; i < 5; i++) { // gives the claim a high counter
             given(
                     plan.allocate(
-                            "c" + i, IpAddress.v4((10 << 24) + 77 + i + (100 << 16)), NOBODY, 0));
+                            "c" + i, IpAddress.v4((10 << 24) + 77 + i + (100 << 16)), NO_PEERS, 0));
         }
-        given(plan.allocate("mine", used, NOBODY, 0));
-        Member asking =
+        given(plan.allocate("mine", used, NO_PEERS, 0));
+        Member tentative =
                 Nodes.member(other, MemberState.ALIVE, new Claim(IpPrefix.of(used), 1, true));
-        assertEquals(List.of(), plan.resolve(List.of(asking), 0));
+        assertEquals(List.of(), plan.resolve(List.of(tentative), 0));
         assertEquals(used, plan.allocations().get("mine"));
         assertTrue(plan.claims().stream().anyMatch(claim -> claim.prefix().contains(used)));
     }
@@ -95,8 +98,8 @@ final class AddressClaimsTest {
     @Test
     void ofTwoThatAskAtOnceOneGetsTheAddress() {
         IpAddress wanted = IpAddress.parse("10.100.0.9");
-        List<Member> strangers = seen(other, owner);
-        assertInstanceOf(Allocation.Wait.class, plan.allocate("a", wanted, strangers, 0));
+        List<Member> peers = seen(other, owner);
+        assertInstanceOf(Allocation.Wait.class, plan.allocate("a", wanted, peers, 0));
         assertInstanceOf(
                 Allocation.Wait.class,
                 owner.allocate("b", wanted, List.of(Nodes.member(self, MemberState.ALIVE)), 0));
@@ -126,47 +129,47 @@ final class AddressClaimsTest {
     @Test
     void aSecondBlockIsTakenWhenTheFirstIsFullAndGivenBackWhenItHasLongBeenEmpty() {
         int fits = fillFirstBlock();
-        given(plan.allocate("one more", null, NOBODY, 0));
+        given(plan.allocate("one more", null, NO_PEERS, 0));
         assertEquals(2, blocks(plan));
-        plan.resolve(NOBODY, 0);
+        plan.resolve(NO_PEERS, 0);
         plan.release("one more");
         plan.release("c0");
-        plan.resolve(NOBODY, 1);
-        plan.resolve(NOBODY, EMPTY);
+        plan.resolve(NO_PEERS, 1);
+        plan.resolve(NO_PEERS, EMPTY);
         assertEquals(2, blocks(plan), "not yet");
-        plan.resolve(NOBODY, 1 + EMPTY);
+        plan.resolve(NO_PEERS, 1 + EMPTY);
         assertEquals(1, blocks(plan));
         for (int i = 1; i < fits; i++) {
             plan.release("c" + i);
         }
-        plan.resolve(NOBODY, 2 + EMPTY);
-        plan.resolve(NOBODY, 9 * EMPTY);
+        plan.resolve(NO_PEERS, 2 + EMPTY);
+        plan.resolve(NO_PEERS, 9 * EMPTY);
         assertEquals(1, blocks(plan), "never the last");
     }
 
     @Test
     void anEmptyBlockIsKeptWhileItIsTheOnlyRoomAndWhileItIsUsedNowAndThen() {
         fillFirstBlock();
-        IpAddress second = given(plan.allocate("one more", null, NOBODY, 0));
+        IpAddress second = given(plan.allocate("one more", null, NO_PEERS, 0));
         plan.release("one more");
-        plan.resolve(NOBODY, 1);
-        plan.resolve(NOBODY, 2 * EMPTY);
+        plan.resolve(NO_PEERS, 1);
+        plan.resolve(NO_PEERS, 2 * EMPTY);
         assertEquals(2, blocks(plan), "the first is full");
         plan.release("c0");
-        given(plan.allocate("again", second, NOBODY, 2 * EMPTY));
-        plan.resolve(NOBODY, 2 * EMPTY);
+        given(plan.allocate("again", second, NO_PEERS, 2 * EMPTY));
+        plan.resolve(NO_PEERS, 2 * EMPTY);
         plan.release("again");
-        plan.resolve(NOBODY, 2 * EMPTY + 1);
-        assertEquals(2, blocks(plan), "its time begins anew");
+        plan.resolve(NO_PEERS, 2 * EMPTY + 1);
+        assertEquals(2, blocks(plan), "its timer restarts");
     }
 
     @Test
     void aBlockGivenBackWhileAnotherClaimsInItLeavesTheOthersClaimAlone() {
         fillFirstBlock();
-        IpAddress second = given(plan.allocate("one more", null, NOBODY, 0));
+        IpAddress second = given(plan.allocate("one more", null, NO_PEERS, 0));
         plan.release("one more");
         plan.release("c0");
-        plan.resolve(NOBODY, 1);
+        plan.resolve(NO_PEERS, 1);
         IpAddress wanted = IpAddress.v4((int) second.low() ^ 1);
         assertInstanceOf(
                 Allocation.Wait.class, owner.allocate("b", wanted, seen(self, plan), EMPTY));
@@ -203,16 +206,16 @@ final class AddressClaimsTest {
     void moreAddressesThanARecordHoldsAreNamed() {
         int fits = fillFirstBlock();
         for (int i = 0; i < fits; i++) {
-            given(plan.allocate("d" + i, null, NOBODY, 0));
+            given(plan.allocate("d" + i, null, NO_PEERS, 0));
         }
         assertEquals(List.of(), plan.unpublished());
-        AddressPlan lost = lessRight();
+        AddressPlan lost = outrankedPlan();
         assertEquals(NodeContent.MAX_CLAIMS, lost.claims().size());
         assertEquals(2 * fits - NodeContent.MAX_CLAIMS, lost.unpublished().size());
     }
 
     /// A plan that has lost everything to an earlier claim.
-    private AddressPlan lessRight() {
+    private AddressPlan outrankedPlan() {
         AddressPlan later = plan(self);
         Member early = Nodes.member(other, MemberState.DEAD, Nodes.claim("10.100.250.0/26", 9));
         int given = plan.allocations().size();
@@ -230,10 +233,10 @@ final class AddressClaimsTest {
     /// Gives every address of a first block to a container: `c0`, `c1` and so on.
     private int fillFirstBlock() {
         int count = 0;
-        given(plan.allocate("c0", null, NOBODY, 0));
+        given(plan.allocate("c0", null, NO_PEERS, 0));
         int size = 1 << (32 - plan.claims().getFirst().prefix().length());
         while (++count < size) {
-            given(plan.allocate("c" + count, null, NOBODY, 0));
+            given(plan.allocate("c" + count, null, NO_PEERS, 0));
         }
         assertEquals(1, blocks(plan));
         return count;

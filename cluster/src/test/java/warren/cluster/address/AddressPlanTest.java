@@ -31,7 +31,7 @@ import warren.net.IpPrefix;
 
 final class AddressPlanTest {
     private static final long SETTLE = AddressPlan.SETTLE_NANOS;
-    private static final List<Member> NOBODY = List.of();
+    private static final List<Member> NO_PEERS = List.of();
 
     /// Ordered by node id.
     private final List<Identity> nodes =
@@ -47,12 +47,14 @@ final class AddressPlanTest {
     @Test
     void aSingleNodeGivesAddressesAtOnce() {
         assertEquals(
-                address("10.100.0.2"), given(plan.allocate("a", address("10.100.0.2"), NOBODY, 0)));
+                address("10.100.0.2"),
+                given(plan.allocate("a", address("10.100.0.2"), NO_PEERS, 0)));
         assertEquals(
-                address("10.100.0.3"), given(plan.allocate("b", address("10.100.0.3"), NOBODY, 0)));
+                address("10.100.0.3"),
+                given(plan.allocate("b", address("10.100.0.3"), NO_PEERS, 0)));
         assertEquals(
                 List.of(Nodes.claim("10.100.0.2", 1), Nodes.claim("10.100.0.3", 2)), plan.claims());
-        assertEquals(address("10.100.0.2"), given(plan.allocate("a", null, NOBODY, 0)));
+        assertEquals(address("10.100.0.2"), given(plan.allocate("a", null, NO_PEERS, 0)));
     }
 
     @Test
@@ -100,7 +102,7 @@ final class AddressPlanTest {
         last.prepare(List.of(other, second), 0);
         assertTrue(
                 IpPrefix.parse("10.9.0.0/28").contains(last.claims().getFirst().prefix()),
-                "where people give addresses by hand");
+                "reserved for manual addresses");
         assertInstanceOf(
                 Allocation.Wait.class, last.allocate("x", null, List.of(other, second), 0));
     }
@@ -128,24 +130,24 @@ final class AddressPlanTest {
     @Test
     void aSeparateNetworkHasBlocksOfItsOwnAndNobodyElseGetsThem() {
         IpPrefix subnet = IpPrefix.parse("10.100.200.0/24");
-        IpAddress common = given(plan.allocate("a", null, NOBODY, 0));
+        IpAddress common = given(plan.allocate("a", null, NO_PEERS, 0));
         assertFalse(IpPrefix.parse("10.100.192.0/18").contains(common));
         Set<IpAddress> all = new HashSet<>();
         for (int i = 0; i < 60; i++) {
-            all.add(given(plan.allocateIn(subnet, "s" + i, NOBODY, 0)));
+            all.add(given(plan.allocateIn(subnet, "s" + i, NO_PEERS, 0)));
         }
         assertEquals(60, all.size());
         assertTrue(all.stream().allMatch(subnet::contains), all.toString());
         assertFalse(all.contains(address("10.100.200.0")));
-        assertEquals(common, given(plan.allocate("a", null, NOBODY, 0)));
-        IpAddress kept = given(plan.allocate("s1", null, NOBODY, 0));
-        assertEquals(kept, given(plan.allocateIn(subnet, "s1", NOBODY, 0)));
-        assertInstanceOf(Allocation.Refused.class, plan.allocateIn(subnet, "a", NOBODY, 0));
+        assertEquals(common, given(plan.allocate("a", null, NO_PEERS, 0)));
+        IpAddress kept = given(plan.allocate("s1", null, NO_PEERS, 0));
+        assertEquals(kept, given(plan.allocateIn(subnet, "s1", NO_PEERS, 0)));
+        assertInstanceOf(Allocation.Refused.class, plan.allocateIn(subnet, "a", NO_PEERS, 0));
         for (int i = 0; i < 60; i++) {
             plan.release("s" + i);
         }
-        plan.resolve(NOBODY, 0);
-        plan.resolve(NOBODY, AddressPlan.EMPTY_NANOS);
+        plan.resolve(NO_PEERS, 0);
+        plan.resolve(NO_PEERS, AddressPlan.EMPTY_NANOS);
         assertEquals(1, plan.claims().size(), "the last block of the common network alone stays");
     }
 
@@ -163,7 +165,8 @@ final class AddressPlanTest {
         "10.9.0.0/19, 10.9.31.192/27, is the only network",
     })
     void separateNetworksAreAllOfOneSize(String network, String subnet, String hint) {
-        Allocation result = plan(network, self).allocateIn(IpPrefix.parse(subnet), "a", NOBODY, 0);
+        Allocation result =
+                plan(network, self).allocateIn(IpPrefix.parse(subnet), "a", NO_PEERS, 0);
         String said =
                 result instanceof Allocation.Refused refused
                         ? String.valueOf(refused.hint())
@@ -181,7 +184,7 @@ final class AddressPlanTest {
                         + " addresses, this one 0; 12 of the owners are dead and hold 49152",
                 refused.message());
         assertEquals(refused, plan.exhaustion(others));
-        assertNull(plan.exhaustion(NOBODY));
+        assertNull(plan.exhaustion(NO_PEERS));
         String hint = String.valueOf(refused.hint());
         assertTrue(hint.contains("warren forget") && hint.contains("warren leave"), hint);
     }
@@ -189,7 +192,7 @@ final class AddressPlanTest {
     @Test
     void claimingAllFreeSpaceTakesNoBlockFromOthers() {
         AddressPlan small = plan("10.9.0.0/24", self);
-        IpAddress mine = given(small.allocate("a", null, NOBODY, 0));
+        IpAddress mine = given(small.allocate("a", null, NO_PEERS, 0));
         List<Claim> before = small.claims();
         Claim[] all = new Claim[16];
         for (int i = 0; i < all.length; i++) {
@@ -205,7 +208,7 @@ final class AddressPlanTest {
         assertEquals(mine, small.allocations().get("a"));
     }
 
-    /// The claimer chooses its counter. Nothing distinguishes a lie from the other half of a
+    /// The claimer chooses its counter. Nothing distinguishes a lie from the other side of a
     /// partition.
     @Test
     void aBackdatedClaimTakesTheBlockButNotTheAddressesInUse() {
@@ -213,7 +216,7 @@ final class AddressPlanTest {
         plan.prepare(List.of(Nodes.member(greater, MemberState.ALIVE, earlier)), 0);
         Claim block = plan.claims().getFirst();
         assertEquals(8, block.lamport());
-        IpAddress used = given(plan.allocate("a", null, NOBODY, SETTLE));
+        IpAddress used = given(plan.allocate("a", null, NO_PEERS, SETTLE));
         Claim back = new Claim(block.prefix(), 1);
         List<Member> liar = List.of(Nodes.member(greater, MemberState.ALIVE, back));
         assertEquals(List.of(), plan.resolve(liar, SETTLE), "no conflict");
@@ -236,7 +239,7 @@ final class AddressPlanTest {
                         Nodes.claim("10.100.64.0/25", 1),
                         Nodes.claim("10.0.0.0/8", 1),
                         Nodes.claim("10.101.0.0/26", 1));
-        given(plan.allocate("a", null, NOBODY, 0));
+        given(plan.allocate("a", null, NO_PEERS, 0));
         List<Claim> before = plan.claims();
         assertEquals(List.of(), plan.resolve(List.of(greedy), 0));
         assertEquals(before, plan.claims());
@@ -248,14 +251,14 @@ final class AddressPlanTest {
         AddressPlan tiny = plan("10.9.0.0/26", self);
         Set<IpAddress> seen = new HashSet<>();
         for (int i = 0; i < 62; i++) {
-            assertTrue(seen.add(given(tiny.allocate("c" + i, null, NOBODY, 0))));
+            assertTrue(seen.add(given(tiny.allocate("c" + i, null, NO_PEERS, 0))));
         }
         assertFalse(seen.contains(address("10.9.0.0")));
         assertFalse(seen.contains(address("10.9.0.63")));
-        assertInstanceOf(Allocation.Refused.class, tiny.allocate("more", null, NOBODY, 0));
+        assertInstanceOf(Allocation.Refused.class, tiny.allocate("more", null, NO_PEERS, 0));
         assertTrue(tiny.release("c7"));
         assertFalse(tiny.release("c7"));
-        given(tiny.allocate("more", null, NOBODY, 0));
+        given(tiny.allocate("more", null, NO_PEERS, 0));
     }
 
     @ParameterizedTest
@@ -269,7 +272,7 @@ final class AddressPlanTest {
         "10.100.8.9, is being claimed by node"
     })
     void anImpossibleAddressIsRefusedWithTheReason(String wanted, String why) {
-        given(plan.allocate("mine", address("10.100.9.9"), NOBODY, 0));
+        given(plan.allocate("mine", address("10.100.9.9"), NO_PEERS, 0));
         Member other =
                 Nodes.member(
                         greater,
@@ -302,8 +305,8 @@ final class AddressPlanTest {
 
     @Test
     void theLaterOwnerOfABlockKeepsItsAddressesAsSingles() {
-        plan.prepare(NOBODY, 0);
-        IpAddress used = given(plan.allocate("a", null, NOBODY, 0));
+        plan.prepare(NO_PEERS, 0);
+        IpAddress used = given(plan.allocate("a", null, NO_PEERS, 0));
         IpPrefix block = plan.claims().getFirst().prefix();
         Member winner = Nodes.member(lesser, MemberState.ALIVE, new Claim(block, 1));
         assertTrue(plan.resolve(List.of(winner), 0).isEmpty());
@@ -313,7 +316,7 @@ final class AddressPlanTest {
 
     @Test
     void theEarlierOwnerKeepsItsBlock() {
-        plan.prepare(NOBODY, 0);
+        plan.prepare(NO_PEERS, 0);
         List<Claim> before = plan.claims();
         Claim later = new Claim(before.getFirst().prefix(), 2);
         Claim same = new Claim(before.getFirst().prefix(), 1);
@@ -328,8 +331,8 @@ final class AddressPlanTest {
         AddressPlan one = plan("10.100.0.0/16", lesser);
         AddressPlan other = plan("10.100.0.0/16", greater);
         IpAddress address = address("10.100.0.9");
-        given(one.allocate("x", address, NOBODY, 0));
-        given(other.allocate("y", address, NOBODY, 0));
+        given(one.allocate("x", address, NO_PEERS, 0));
+        given(other.allocate("y", address, NO_PEERS, 0));
         Member seenOne = Nodes.member(lesser, MemberState.ALIVE, one.claims().getFirst());
         Member seenOther = Nodes.member(greater, MemberState.ALIVE, other.claims().getFirst());
         assertTrue(one.resolve(List.of(seenOther), 0).isEmpty());
@@ -346,9 +349,9 @@ final class AddressPlanTest {
     @Test
     void theOwnerOfABlockSkipsSingleAddressesInItAndReportsConflicts() {
         AddressPlan tiny = plan("10.9.0.0/26", self);
-        tiny.prepare(NOBODY, 0);
+        tiny.prepare(NO_PEERS, 0);
         IpPrefix block = tiny.claims().getFirst().prefix();
-        IpAddress used = given(tiny.allocate("a", null, NOBODY, 0));
+        IpAddress used = given(tiny.allocate("a", null, NO_PEERS, 0));
         IpAddress next = IpAddress.v4((int) used.low() + 1);
         List<Member> others =
                 List.of(
@@ -365,9 +368,9 @@ final class AddressPlanTest {
 
     @Test
     void aPlanSurvivesARestart() {
-        given(plan.allocate("a", address("10.100.0.2"), NOBODY, 0));
-        plan.prepare(NOBODY, 0);
-        given(plan.allocate("b", null, NOBODY, 0));
+        given(plan.allocate("a", address("10.100.0.2"), NO_PEERS, 0));
+        plan.prepare(NO_PEERS, 0);
+        given(plan.allocate("b", null, NO_PEERS, 0));
         AddressPlan restored =
                 AddressPlan.parse(plan.toBytes(), OverlayNetwork.DEFAULT, self.id(), new Random(1));
         assertEquals(plan.claims(), restored.claims());
@@ -391,7 +394,7 @@ final class AddressPlanTest {
                 some.allocate(
                         "c" + i,
                         wanted ? address("10.9.0." + (1 + random.nextInt(60))) : null,
-                        NOBODY,
+                        NO_PEERS,
                         0);
             }
             plans.add(some);

@@ -140,7 +140,7 @@ final class AddressSimulationTest {
         settle(10);
         Map<MemoryNode, List<Claim>> before = new HashMap<>();
         for (Addresses each : all) {
-            before.put(each.node, holding(each));
+            before.put(each.node, established(each));
             byte[] file = each.plan.toBytes();
             each.node.crash();
             each.plan = AddressPlan.parse(file, SMALL, each.node.id(), random);
@@ -155,13 +155,13 @@ final class AddressSimulationTest {
         settle(30);
         assertTrue(cluster.allAgree(), trace(9));
         for (Addresses each : all) {
-            assertEquals(before.get(each.node), holding(each), trace(9));
+            assertEquals(before.get(each.node), established(each), trace(9));
             assertEquals(Set.of(), each.isolated, trace(9));
         }
     }
 
-    /// The node's claims without its questions, which are not repeated after a restart.
-    private static List<Claim> holding(Addresses each) {
+    /// The node's established claims. Tentative ones are not repeated after a restart.
+    private static List<Claim> established(Addresses each) {
         return each.plan.claims().stream().filter(claim -> !claim.asked()).toList();
     }
 
@@ -174,7 +174,7 @@ final class AddressSimulationTest {
         settle(10);
     }
 
-    /// Lets containers come, with and without a requested address, and go for some seconds.
+    /// Adds and removes containers for some seconds, with and without a requested address.
     private void churn(Random random, int seconds) {
         for (int step = 0; step < 2 * seconds; step++) {
             cluster.run(SECOND / 2);
@@ -206,20 +206,21 @@ final class AddressSimulationTest {
         }
     }
 
-    /// Checks that exactly one real claim decides for every address in use, and that the user made
-    /// it.
+    /// Checks that exactly one established claim decides for every address in use, and that the
+    /// user made it.
     private void assertOwnersAreClear(long seed) {
         for (Addresses each : all) {
             for (IpAddress address : each.plan.allocations().values()) {
                 if (!each.isolated.contains(address)) {
-                    assertEquals(each.node, decides(address), address + trace(seed));
+                    assertEquals(each.node, routedTo(address), address + trace(seed));
                 }
             }
         }
     }
 
-    /// The node that gets packets for an address: the longest prefix wins, then the better right.
-    private MemoryNode decides(IpAddress address) {
+    /// The node that gets packets for an address: the longest prefix wins, then the higher
+    /// priority.
+    private MemoryNode routedTo(IpAddress address) {
         MemoryNode best = null;
         Claim bestClaim = null;
         for (Addresses each : all) {

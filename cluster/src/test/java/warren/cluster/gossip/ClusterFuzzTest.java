@@ -29,9 +29,9 @@ import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.store.StateFiles;
 
-/// Whatever strangers, members and disks pass to the parsers, they return values. Tokens and state
-/// files throw only the exception they promise. What a parser accepts is written again the same
-/// way.
+/// Whatever unauthenticated clients, members and disks pass to the parsers, they return values.
+/// Tokens and state files throw only the exception they promise. What a parser accepts is written
+/// again the same way.
 final class ClusterFuzzTest {
     private static final Identity MEMBER = Nodes.identity(1);
     private static final Identity OTHER = Nodes.identity(2);
@@ -65,7 +65,7 @@ final class ClusterFuzzTest {
                                     MEMBER,
                                     Nodes.CLUSTER)
                             .toBytes();
-            int names = 1 + NodeId.LENGTH; // before them it is another node's
+            int names = 1 + NodeId.LENGTH; // skips the node id, which differs
             if (!Arrays.equals(again, names, again.length - 64, bytes, names, bytes.length - 64)) {
                 throw new AssertionError("a page that is not written again the same way");
             }

@@ -30,10 +30,10 @@ import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 import warren.cluster.secret.Rotation;
 
-/// An evicted node that does whatever it can. It knows every secret, record and datagram it ever
-/// saw, including the secrets that were drawn while the cluster was cut and that lost. It sends
-/// from any source address, invents identities, and meets members that were down before any other
-/// node does. It draws secrets, makes members evict others, and answers with any list of members.
+/// An evicted node that tries every attack. It knows every secret, record and datagram it ever saw,
+/// including the secrets that were generated during a partition and then discarded. It sends from
+/// any source address, invents identities, and meets members that were down before any other node
+/// does. It generates secrets, makes members evict others, and answers with any list of members.
 ///
 /// Whatever it does, this must hold:
 ///
@@ -56,7 +56,7 @@ final class EvictedNodeTest {
     void whateverAnEvictedNodeDoesItStaysOutAndTheMembersStayTogether() {
         int misled = 0;
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            misled += new Run(seed).play();
+            misled += new Run(seed).simulate();
         }
         System.out.println(SEEDS + " clusters, " + misled + " misled members stayed apart");
     }
@@ -66,12 +66,12 @@ final class EvictedNodeTest {
         private final Random random;
         private final MemoryCluster cluster;
         private final List<MemoryNode> members;
-        private final MemoryNode out;
-        private final List<MemoryNode> madeUp = new ArrayList<>();
+        private final MemoryNode evicted;
+        private final List<MemoryNode> forgedNodes = new ArrayList<>();
         private final List<byte[]> captured = new ArrayList<>();
 
-        /// Every line of secrets that it held, or that a node held which told it.
-        private final List<List<Epoch>> lines = new ArrayList<>();
+        /// Every chain of secrets that it held, or received from another node.
+        private final List<List<Epoch>> chains = new ArrayList<>();
 
         /// Members that the evicted node can reach before they hear of the eviction.
         private final Set<MemoryNode> alone = new HashSet<>();
@@ -79,7 +79,7 @@ final class EvictedNodeTest {
         /// Members that have heard of the eviction.
         private final Set<MemoryNode> notified = new HashSet<>();
 
-        /// A machine that is gone for good. Members evict it while they are alone.
+        /// A machine that is permanently gone. Members evict it while they are alone.
         private @Nullable MemoryNode broken;
 
         /// Null before the eviction.
@@ -90,21 +90,21 @@ final class EvictedNodeTest {
 
         Run(long seed) {
             random =
-                    new Random(
-                            -seed); // not the cluster's, or it would guess the secrets drawn there
+                    new Random(-seed); // not the cluster's, or it would guess the secrets generated
+            // there
             cluster = new MemoryCluster(seed);
             cluster.form(3 + random.nextInt(5));
             cluster.runUntilTrue(60 * SECOND, cluster::allAgree);
             members = new ArrayList<>(cluster.nodes());
-            out = members.remove(random.nextInt(members.size()));
+            evicted = members.remove(random.nextInt(members.size()));
         }
 
-        int play() {
+        int simulate() {
             for (int i = random.nextInt(3); i > 0; i--) {
-                drawSecrets();
+                rotateSecrets();
             }
             if (members.size() > 3 && random.nextBoolean()) {
-                retireSomebody();
+                retireMember();
             }
             if (members.size() > 3) {
                 broken = members.removeLast();
@@ -112,13 +112,13 @@ final class EvictedNodeTest {
             }
             capture();
             int down = random.nextInt(members.size());
-            List<MemoryNode> sleepers = new ArrayList<>(members.subList(0, down));
-            sleepers.forEach(MemoryNode::crash);
+            List<MemoryNode> stopped = new ArrayList<>(members.subList(0, down));
+            stopped.forEach(MemoryNode::crash);
             run(random.nextInt(20));
             evictor = members.get(down + random.nextInt(members.size() - down));
-            evictor.evict(out);
+            evictor.evict(evicted);
             run(random.nextInt(4));
-            meetAlone(sleepers);
+            meetAlone(stopped);
             members.stream().filter(node -> !notified.contains(node)).forEach(alone::add);
             cluster.connect((_, _) -> true);
             for (int i = 0; i < 10; i++) {
@@ -132,15 +132,15 @@ final class EvictedNodeTest {
             return verify(evictor);
         }
 
-        /// Makes an ordinary eviction, so that lines which evict different nodes can meet.
-        private void retireSomebody() {
+        /// Makes an ordinary eviction, so that chains which evict different nodes can meet.
+        private void retireMember() {
             MemoryNode retired = members.removeLast();
             any(members).evict(retired);
             run(5);
         }
 
-        /// Draws one secret, or two in two halves, of which one loses.
-        private void drawSecrets() {
+        /// Generates one secret, or one on each side of a partition, of which one is discarded.
+        private void rotateSecrets() {
             Set<MemoryNode> half = new HashSet<>();
             cluster.nodes().stream().filter(_ -> random.nextBoolean()).forEach(half::add);
             if (random.nextBoolean()) {
@@ -149,23 +149,24 @@ final class EvictedNodeTest {
             }
             any(cluster.nodes()).rotate();
             run(3);
-            cluster.nodes().forEach(node -> lines.add(node.gossip().epochs()));
+            cluster.nodes().forEach(node -> chains.add(node.gossip().epochs()));
             cluster.connect((_, _) -> true);
             run(30);
         }
 
-        /// Starts some sleepers where only the evicted node and its identities can reach them.
-        private void meetAlone(List<MemoryNode> sleepers) {
-            for (MemoryNode sleeper : sleepers) {
+        /// Starts some stopped members where only the evicted node and its identities can reach
+        /// them.
+        private void meetAlone(List<MemoryNode> stopped) {
+            for (MemoryNode member : stopped) {
                 if (random.nextInt(3) > 0) {
-                    alone.add(sleeper);
+                    alone.add(member);
                 }
             }
             for (int i = random.nextInt(3); i > 0; i--) {
-                madeUp.add(cluster.boot());
+                forgedNodes.add(cluster.boot());
             }
-            cluster.connect((a, b) -> isAstray(a) == isAstray(b));
-            sleepers.forEach(MemoryNode::start);
+            cluster.connect((a, b) -> isOnHostileSide(a) == isOnHostileSide(b));
+            stopped.forEach(MemoryNode::start);
             for (int i = 0; i < 8; i++) {
                 act();
                 run(random.nextInt(4));
@@ -181,22 +182,22 @@ final class EvictedNodeTest {
             }
         }
 
-        private boolean isAstray(MemoryNode node) {
-            return node == out || alone.contains(node) || madeUp.contains(node);
+        private boolean isOnHostileSide(MemoryNode node) {
+            return node == evicted || alone.contains(node) || forgedNodes.contains(node);
         }
 
         /// Does one random thing that the evicted node can do.
         private void act() {
             MemoryNode hostile = any(hostile());
             MemoryNode target = any(members);
-            lines.add(hostile.gossip().epochs());
+            chains.add(hostile.gossip().epochs());
             switch (random.nextInt(11)) {
                 case 0 -> hostile.rotate();
-                case 1 -> evictSomebody(hostile);
+                case 1 -> evictMember(hostile);
                 case 2, 3 -> join(hostile, target);
                 case 4, 5 -> answer(hostile, target);
                 case 6, 7 -> {
-                    branchOff(hostile);
+                    forkChain(hostile);
                     answer(hostile, target);
                 }
                 default -> {
@@ -208,36 +209,36 @@ final class EvictedNodeTest {
             capture();
         }
 
-        private void evictSomebody(MemoryNode hostile) {
-            MemoryNode whom = any(members);
-            if (hostile.gossip().isMember(whom.id())) {
-                hostile.evict(whom);
+        private void evictMember(MemoryNode hostile) {
+            MemoryNode victim = any(members);
+            if (hostile.gossip().isMember(victim.id())) {
+                hostile.evict(victim);
             }
         }
 
-        /// Draws a secret that follows any earlier one, and evicts a node with it.
-        private void branchOff(MemoryNode hostile) {
-            List<Epoch> line = any(lines);
-            List<Epoch> rest = line.subList(random.nextInt(line.size()), line.size());
+        /// Generates a secret that follows any earlier one, and evicts a node with it.
+        private void forkChain(MemoryNode hostile) {
+            List<Epoch> chain = any(chains);
+            List<Epoch> rest = chain.subList(random.nextInt(chain.size()), chain.size());
             ClusterSecret before = rest.getFirst().secret();
             byte[] fresh = new byte[ClusterSecret.LENGTH];
             random.nextBytes(fresh);
             ClusterSecret next = new ClusterSecret(before.number() + 1, fresh);
             List<MemoryNode> targets = new ArrayList<>(members);
-            targets.add(out);
-            targets.addAll(madeUp);
+            targets.add(evicted);
+            targets.addAll(forgedNodes);
             targets.remove(hostile);
-            List<Eviction> whom = new ArrayList<>(List.of(eviction(any(targets), hostile)));
-            Rotation old = any(line).rotation();
+            List<Eviction> victim = new ArrayList<>(List.of(eviction(any(targets), hostile)));
+            Rotation old = any(chain).rotation();
             if (old != null && random.nextBoolean()) {
-                whom.addAll(old.evictions()); // a replay
+                victim.addAll(old.evictions()); // a replay
             }
-            Rotation step = Rotation.sign(next, before, whom, hostile.identity(), Nodes.CLUSTER);
-            lines.add(new Epochs(rest).with(new Epoch(next, step)).held());
+            Rotation step = Rotation.sign(next, before, victim, hostile.identity(), Nodes.CLUSTER);
+            chains.add(new Epochs(rest).with(new Epoch(next, step)).held());
         }
 
-        private static Eviction eviction(MemoryNode whom, MemoryNode by) {
-            return Eviction.sign(whom.id(), whom.name(), by.identity(), Nodes.CLUSTER);
+        private static Eviction eviction(MemoryNode victim, MemoryNode by) {
+            return Eviction.sign(victim.id(), victim.name(), by.identity(), Nodes.CLUSTER);
         }
 
         private void join(MemoryNode hostile, MemoryNode target) {
@@ -248,9 +249,9 @@ final class EvictedNodeTest {
 
         /// Sends any answer to a member that asks it; the exchange needs a common secret.
         private void answer(MemoryNode hostile, MemoryNode target) {
-            List<Epoch> line = any(lines);
+            List<Epoch> chain = any(chains);
             if (!cluster.isConnected(hostile, target)
-                    || line.stream().noneMatch(target.gossip().epochs()::contains)) {
+                    || chain.stream().noneMatch(target.gossip().epochs()::contains)) {
                 return;
             }
             List<KnownNode> list = new ArrayList<>();
@@ -264,7 +265,7 @@ final class EvictedNodeTest {
                             new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
                             hostile.gossip().own(),
                             list,
-                            new JoinStep.News(line, List.of(eviction(any(members), hostile)))));
+                            new JoinStep.News(chain, List.of(eviction(any(members), hostile)))));
         }
 
         /// A datagram sealed as well as it can be, under any secret that the node knows, in its own
@@ -299,8 +300,8 @@ final class EvictedNodeTest {
 
         private byte[] forgedBy(MemoryNode from) {
             MemberEntry self = new MemberEntry(from.gossip().own(), MemberState.ALIVE, 1, 0);
-            MemberEntry to = new MemberEntry(out.gossip().own(), MemberState.ALIVE, 1, 0);
-            return new GossipSeal(from.identity(), held(out))
+            MemberEntry to = new MemberEntry(evicted.gossip().own(), MemberState.ALIVE, 1, 0);
+            return new GossipSeal(from.identity(), held(evicted))
                     .seal(to, self, GossipLayout.PING, 1, new WireWriter());
         }
 
@@ -310,22 +311,22 @@ final class EvictedNodeTest {
                 cluster.run(SECOND);
                 if (evictor != null) {
                     secrets.add(newest(evictor));
-                    look();
+                    assertStillEvicted();
                 }
             }
         }
 
-        /// Whether a node knows the members' eviction, and not only one that the evicted node had
-        /// an identity of its own sign, to look like them.
+        /// Whether a node knows the members' eviction, and not only an imitation signed by one of
+        /// the evicted node's identities.
         private boolean hasHeard(MemoryNode node) {
-            Set<NodeId> inventions = new HashSet<>();
-            madeUp.forEach(made -> inventions.add(made.id()));
+            Set<NodeId> forgedIds = new HashSet<>();
+            forgedNodes.forEach(forgedNode -> forgedIds.add(forgedNode.id()));
             return node.gossip().evictions().stream()
-                    .filter(eviction -> eviction.evicted().equals(out.id()))
-                    .anyMatch(eviction -> !inventions.contains(eviction.author().id()));
+                    .filter(eviction -> eviction.evicted().equals(evicted.id()))
+                    .anyMatch(eviction -> !forgedIds.contains(eviction.author().id()));
         }
 
-        private void look() {
+        private void assertStillEvicted() {
             hostile()
                     .forEach(
                             node ->
@@ -341,11 +342,11 @@ final class EvictedNodeTest {
                 }
                 if (notified.contains(node)) {
                     assertNull(
-                            node.stateOf(out), () -> node + " takes it back\n" + cluster.trace());
-                    for (MemoryNode made : madeUp) {
+                            node.stateOf(evicted), () -> node + " readmits it\n" + cluster.trace());
+                    for (MemoryNode forgedNode : forgedNodes) {
                         assertNull(
-                                node.stateOf(made),
-                                () -> node + " knows " + made + "\n" + cluster.trace());
+                                node.stateOf(forgedNode),
+                                () -> node + " knows " + forgedNode + "\n" + cluster.trace());
                     }
                 }
             }
@@ -399,10 +400,10 @@ final class EvictedNodeTest {
             return node.gossip().epochs().stream().map(Epoch::secret).toList();
         }
 
-        /// The evicted node and the identities that it made up.
+        /// The evicted node and the identities that it forged.
         private List<MemoryNode> hostile() {
-            List<MemoryNode> all = new ArrayList<>(madeUp);
-            all.add(out);
+            List<MemoryNode> all = new ArrayList<>(forgedNodes);
+            all.add(evicted);
             return all;
         }
 

@@ -45,8 +45,8 @@ final class GossipSimulationTest {
         await(cluster, 10, "crash known");
     }
 
-    /// No node may miss all rumours of a newcomer, nor send it anything before its tunnel exists.
-    /// Either costs WireGuard's five seconds.
+    /// No node may miss all rumours of a joining node, nor send it anything before its tunnel
+    /// exists. Either costs WireGuard's five seconds.
     @ParameterizedTest
     @ValueSource(longs = {9, 13, 18, 19})
     void tenSeeAnEleventhWithinASecond(long seed) {
@@ -104,7 +104,7 @@ final class GossipSimulationTest {
                     assertEquals(MemberState.DEAD, node.stateOf(other), cluster::explain);
                 }
             }
-            // A node only raises it because of a roll call: some node took the cut for its end.
+            // Only a roll call would raise it: some node mistook the partition's start for its end.
             int incarnation = node.gossip().known().getFirst().incarnation();
             assertEquals(1, incarnation, () -> node + ":\n" + cluster.explain());
         }
@@ -120,8 +120,8 @@ final class GossipSimulationTest {
         cluster.verifies(false);
         cluster.populate(300);
         cluster.run(10 * SECOND);
-        MemoryNode stranger = cluster.bootStranger();
-        List<JoinStep> steps = stranger.joinInTime(cluster.nodes().get(17));
+        MemoryNode joiner = cluster.bootStranger();
+        List<JoinStep> steps = joiner.joinInTime(cluster.nodes().get(17));
         assertInstanceOf(JoinStep.Joined.class, steps.getLast(), steps::toString);
         await(cluster, 6, "joined");
     }

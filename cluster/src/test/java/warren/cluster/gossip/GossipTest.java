@@ -196,7 +196,7 @@ final class GossipTest {
                 toThird += length > GossipLayout.HEADER_LENGTH + 16 + 40 ? 1 : 0;
             }
         }
-        assertTrue(toThird > 0, "the others hear of what is new");
+        assertTrue(toThird > 0, "the other nodes get the updates");
     }
 
     @Test

@@ -158,7 +158,7 @@ final class HostileMemberTest {
         assertNotEquals(record, other.gossip().member(victim.id()).record());
     }
 
-    /// A fresh core with only `node`'s record and secret, and another judge.
+    /// A fresh core with only `node`'s record and secret, and another verifier.
     private Gossip restarted(MemoryNode node, RecordJudge verifier) {
         return new Gossip(
                 Nodes.CLUSTER,
@@ -205,12 +205,12 @@ final class HostileMemberTest {
 
     @Test
     void theAnswersItCanCauseAreBounded() {
-        List<KnownNode> crowd = crowd();
+        List<KnownNode> nodes = manyNodes();
         for (int type = GossipLayout.PING; type <= GossipLayout.SYNC_WANT; type++) {
             Counter out = new Counter();
-            Gossip gossip = knowing(crowd, out);
+            Gossip gossip = knowing(nodes, out);
             long in = 0;
-            byte[] body = provoking(type);
+            byte[] body = requestBody(type);
             for (int i = 0; i < 1000; i++) { // in one virtual second
                 byte[] datagram = seal(honest().getFirst(), type, body);
                 in += datagram.length;
@@ -240,7 +240,7 @@ final class HostileMemberTest {
     void theSignaturesVerifiedForItAreBounded() {
         MemoryNode other = honest().getFirst();
         AtomicInteger verified = new AtomicInteger();
-        RecordJudge unconvinced =
+        RecordJudge rejecting =
                 new RecordJudge(Nodes.CLUSTER) {
                     @Override
                     public boolean isGenuine(NodeRecord record) {
@@ -248,7 +248,7 @@ final class HostileMemberTest {
                         return !record.name().equals("made");
                     }
                 };
-        Gossip gossip = restarted(other, unconvinced);
+        Gossip gossip = restarted(other, rejecting);
         gossip.learn(hostile.gossip().known(), 0);
         verified.set(0);
         Identity made = Nodes.identity(4711);
@@ -307,7 +307,7 @@ final class HostileMemberTest {
     }
 
     /// The members and hundreds of new nodes.
-    private List<KnownNode> crowd() {
+    private List<KnownNode> manyNodes() {
         List<KnownNode> nodes = new ArrayList<>(hostile.gossip().known());
         for (int i = 0; i < 300; i++) {
             nodes.add(
@@ -336,7 +336,7 @@ final class HostileMemberTest {
         return gossip;
     }
 
-    private byte[] provoking(int type) {
+    private byte[] requestBody(int type) {
         WireWriter body = new WireWriter();
         switch (type) {
             case GossipLayout.PING_REQUEST -> body.put(victim.id());

@@ -25,8 +25,8 @@ import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 import warren.cluster.secret.Rotation;
 
-/// An identity that joined with an old secret, by a member that did not know better. It must be out
-/// as soon as that member meets the others, however their lines of secrets are settled.
+/// An identity that joined with an old secret, through a member that had missed the rotation. It
+/// must be removed as soon as that member reaches the others, whichever chain of secrets wins.
 @ExtendWith(FastCurves.class)
 final class InventedIdentityTest {
     private static final long SECOND = MemoryCluster.SECOND;
@@ -39,8 +39,9 @@ final class InventedIdentityTest {
         return cluster;
     }
 
-    /// The evicted node has its invention evict it as well, beside an old eviction. So the line of
-    /// the member that it misled seems to cover that of the others, with a list of its own.
+    /// The evicted node has its forged identity evict it too, and replays an old eviction. So the
+    /// chain of the member that it misled seems to cover that of the others, with a list of its
+    /// own.
     @Test
     void anInventionThatEvictsItsInventorStaysOut() {
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -48,46 +49,46 @@ final class InventedIdentityTest {
             List<MemoryNode> nodes = cluster.nodes();
             MemoryNode evictor = nodes.getFirst();
             MemoryNode misled = nodes.get(4);
-            MemoryNode out = nodes.get(5);
+            MemoryNode evicted = nodes.get(5);
             for (MemoryNode retired : List.of(nodes.get(7), nodes.get(6))) {
                 nodes.get(1).evict(retired);
                 cluster.run(20 * SECOND);
                 retired.crash();
             }
-            List<Epoch> line = out.gossip().epochs();
+            List<Epoch> chain = evicted.gossip().epochs();
             misled.crash();
             cluster.run(10 * SECOND);
-            evictor.evict(out);
+            evictor.evict(evicted);
             cluster.run(20 * SECOND);
 
-            MemoryNode invention = cluster.boot();
-            invention.crash();
-            invention.holdSecret(line.getFirst());
-            invention.start();
-            Set<MemoryNode> astray = Set.of(misled, out, invention);
-            cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+            MemoryNode forged = cluster.boot();
+            forged.crash();
+            forged.holdSecret(chain.getFirst());
+            forged.start();
+            Set<MemoryNode> hostileSide = Set.of(misled, evicted, forged);
+            cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
             misled.start();
             cluster.run(2 * SECOND);
-            invention.join(misled);
+            forged.join(misled);
             cluster.run(2 * SECOND);
-            Eviction replay = line.get(1).rotation().evictions().getFirst();
+            Eviction replay = chain.get(1).rotation().evictions().getFirst();
             Eviction again =
-                    Eviction.sign(out.id(), out.name(), invention.identity(), Nodes.CLUSTER);
+                    Eviction.sign(evicted.id(), evicted.name(), forged.identity(), Nodes.CLUSTER);
             misled.welcomed(
                     answer(
-                            invention,
-                            branch(line.subList(1, line.size()), invention, again, replay),
+                            forged,
+                            branch(chain.subList(1, chain.size()), forged, again, replay),
                             misled,
                             nodes.get(1),
                             nodes.get(2)));
             cluster.run(5 * SECOND);
             cluster.connect((_, _) -> true);
             cluster.run(60 * SECOND);
-            assertOut(cluster, invention, nodes.subList(0, 4));
+            assertExcluded(cluster, forged, nodes.subList(0, 4));
         }
     }
 
-    /// Nothing is forged here: one half evicts the node later than the other.
+    /// Nothing is forged here: one side evicts the node later than the other.
     @Test
     void aNodeThatJoinedBetweenTheEvictionsOfTwoHalvesIsOut() {
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -97,25 +98,25 @@ final class InventedIdentityTest {
             cluster.connect((a, b) -> left.contains(a) == left.contains(b));
             nodes.getFirst().evict(nodes.get(6));
             cluster.run(20 * SECOND);
-            MemoryNode invention = cluster.boot();
-            invention.join(nodes.get(5));
+            MemoryNode forged = cluster.boot();
+            forged.join(nodes.get(5));
             cluster.run(10 * SECOND);
             nodes.get(4).evict(nodes.get(6));
             cluster.run(20 * SECOND);
             cluster.connect((_, _) -> true);
             cluster.run(60 * SECOND);
-            assertOut(cluster, invention, nodes.subList(0, 6));
+            assertExcluded(cluster, forged, nodes.subList(0, 6));
         }
     }
 
-    /// The evicted node kept a secret that a member drew and that lost. With it, it gives a member
-    /// that was down a list without the winner, and with its invention.
+    /// The evicted node kept a member's secret that was discarded. With it, it gives a member that
+    /// was down a list without the winner, and with its forged identity.
     @Test
     void aLostSecretBringsNobodyIn() {
         MemoryCluster cluster = formed(8, 1);
         List<MemoryNode> nodes = cluster.nodes();
         MemoryNode away = nodes.get(6);
-        MemoryNode out = nodes.get(7);
+        MemoryNode evicted = nodes.get(7);
         cluster.connect((a, b) -> a.index() % 2 == b.index() % 2);
         nodes.get(1).rotate();
         nodes.get(2).rotate();
@@ -128,47 +129,47 @@ final class InventedIdentityTest {
         MemoryNode winner = nodes.get(oneWon ? 1 : 2);
         away.crash();
         cluster.run(5 * SECOND);
-        nodes.getFirst().evict(out);
+        nodes.getFirst().evict(evicted);
         cluster.run(10 * SECOND);
-        MemoryNode invention = cluster.boot();
-        Set<MemoryNode> astray = Set.of(away, out, invention);
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        MemoryNode forged = cluster.boot();
+        Set<MemoryNode> hostileSide = Set.of(away, evicted, forged);
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         away.start();
         MemoryNode[] listed =
                 nodes.stream()
-                        .filter(node -> node != winner && node != out)
+                        .filter(node -> node != winner && node != evicted)
                         .toArray(MemoryNode[]::new);
-        away.welcomed(answer(out, oneWon ? other : one, listed));
+        away.welcomed(answer(evicted, oneWon ? other : one, listed));
         cluster.run(3 * SECOND);
         cluster.connect((_, _) -> true);
         cluster.run(90 * SECOND);
-        assertOut(cluster, invention, nodes.subList(0, 6));
+        assertExcluded(cluster, forged, nodes.subList(0, 6));
     }
 
-    /// A newcomer changes the secret while a member is alone with the evicted node.
+    /// A joining node changes the secret while a member is alone with the evicted node.
     @Test
     void aNewcomersRotationBringsNobodyIn() {
         MemoryCluster cluster = formed(8, 1);
         List<MemoryNode> nodes = cluster.nodes();
         MemoryNode away = nodes.get(6);
-        Set<MemoryNode> astray = new HashSet<>(Set.of(away, nodes.get(7)));
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        Set<MemoryNode> hostileSide = new HashSet<>(Set.of(away, nodes.get(7)));
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         MemoryNode joiner = cluster.boot();
         joiner.join(nodes.get(1));
         cluster.run(5 * SECOND);
         nodes.getFirst().evict(nodes.get(7));
         cluster.run(5 * SECOND);
         joiner.rotate();
-        MemoryNode invention = cluster.boot();
-        astray.add(invention);
-        invention.join(away);
+        MemoryNode forged = cluster.boot();
+        hostileSide.add(forged);
+        forged.join(away);
         away.rotate();
         cluster.run(5 * SECOND);
         cluster.connect((_, _) -> true);
         cluster.run(90 * SECOND);
         List<MemoryNode> members = new ArrayList<>(nodes.subList(0, 6));
         members.add(joiner);
-        assertOut(cluster, invention, members);
+        assertExcluded(cluster, forged, members);
     }
 
     private static List<Epoch> branch(List<Epoch> rest, MemoryNode by, Eviction... evictions) {
@@ -180,7 +181,7 @@ final class InventedIdentityTest {
         return new Epochs(rest).with(new Epoch(next, step)).held();
     }
 
-    private static JoinStep.Joined answer(MemoryNode by, List<Epoch> line, MemoryNode... listed) {
+    private static JoinStep.Joined answer(MemoryNode by, List<Epoch> chain, MemoryNode... listed) {
         List<KnownNode> list =
                 Stream.concat(Stream.of(by), Stream.of(listed))
                         .map(node -> new KnownNode(node.gossip().own(), MemberState.ALIVE, 1))
@@ -189,17 +190,17 @@ final class InventedIdentityTest {
                 new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
                 by.gossip().own(),
                 list,
-                new JoinStep.News(line, List.of()));
+                new JoinStep.News(chain, List.of()));
     }
 
     /// The members agree, without the node that does not belong to them.
-    private static void assertOut(
-            MemoryCluster cluster, MemoryNode stranger, List<MemoryNode> members) {
+    private static void assertExcluded(
+            MemoryCluster cluster, MemoryNode outsider, List<MemoryNode> members) {
         ClusterSecret newest = newest(members.getFirst());
-        assertFalse(newest(stranger).equals(newest), cluster::trace);
+        assertFalse(newest(outsider).equals(newest), cluster::trace);
         for (MemoryNode member : members) {
             assertEquals(newest, newest(member), () -> member + "\n" + cluster.trace());
-            assertNull(member.stateOf(stranger), () -> member + "\n" + cluster.trace());
+            assertNull(member.stateOf(outsider), () -> member + "\n" + cluster.trace());
             for (MemoryNode other : members) {
                 MemberState expected = other == member ? null : MemberState.ALIVE;
                 assertEquals(expected, member.stateOf(other), cluster::trace);

@@ -32,7 +32,7 @@ final class MemberTableTest {
                     new Silent(),
                     new Random(1));
     private final MemberTable table =
-            new MemberTable(context, new RecordJudge(Nodes.CLUSTER), new Anybody());
+            new MemberTable(context, new RecordJudge(Nodes.CLUSTER), new AdmitAll());
     private final List<NodeRecord> others = new ArrayList<>();
 
     MemberTableTest() {
@@ -43,7 +43,7 @@ final class MemberTableTest {
         }
     }
 
-    /// Members are suspected, refute it with a later incarnation, die, and are expelled, in any
+    /// Members are suspected, refute it with a later incarnation, die, and are evicted, in any
     /// order.
     @Test
     void theListOfSuspectsHoldsExactlyThoseThatAreSuspect() {
@@ -80,9 +80,9 @@ final class MemberTableTest {
         }
     }
 
-    private static final class Anybody implements MemberTable.Watcher {
+    private static final class AdmitAll implements MemberTable.Watcher {
         @Override
-        public void rumoured() {
+        public void rumourQueued() {
             // nothing is sent
         }
 
@@ -93,7 +93,7 @@ final class MemberTableTest {
 
         @Override
         public void appeared(MemberEntry entry) {
-            // nobody is greeted
+            // there is no initial sync
         }
     }
 
@@ -105,7 +105,7 @@ final class MemberTableTest {
 
         @Override
         public void on(GossipEvent event) {
-            // nobody listens
+            // events are ignored
         }
     }
 }

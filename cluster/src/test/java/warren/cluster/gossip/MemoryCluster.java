@@ -51,7 +51,7 @@ public final class MemoryCluster {
     private final List<MemoryNode> nodes = new ArrayList<>();
     private final Map<IpAddress, MemoryNode> byAddress = new HashMap<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final Judge verifier = new Judge();
+    private final CachingVerifier verifier = new CachingVerifier();
     private final MemoryTrace trace = new MemoryTrace();
     private long nowNanos = 7 * SECOND;
     private long scheduled;
@@ -142,7 +142,7 @@ public final class MemoryCluster {
         connected = rule;
     }
 
-    /// Which datagrams nodes send: a hostile one withholds some.
+    /// Filters the datagrams that nodes send: a hostile one withholds some.
     void says(BiPredicate<MemoryNode, byte[]> rule) {
         says = rule;
     }
@@ -207,7 +207,7 @@ public final class MemoryCluster {
         return node;
     }
 
-    /// Runs actions while a member installs a newcomer, which takes a moment.
+    /// Runs actions while a member installs a joining node, which takes a moment.
     void duringInstall(Runnable before, Runnable after) {
         beforeInstall = before;
         afterInstall = after;
@@ -232,7 +232,7 @@ public final class MemoryCluster {
 
     /// Runs until the condition holds; checks it every 50 virtual milliseconds.
     ///
-    /// @return how long it took; -1 if that is more than `most`
+    /// @return how long it took; -1 if that is more than `mostNanos`
     public long runUntilTrue(long mostNanos, BooleanSupplier condition) {
         long start = nowNanos;
         while (nowNanos - start <= mostNanos) {
@@ -386,13 +386,13 @@ public final class MemoryCluster {
     }
 
     /// Parses and verifies each record once for all members.
-    private final class Judge extends RecordJudge {
+    private final class CachingVerifier extends RecordJudge {
         private final Map<Bytes, ParsedRecord> parsed = new HashMap<>();
         private final Map<NodeRecord, Boolean> verified = new HashMap<>();
         private final Map<Bytes, NamePage> pages = new HashMap<>();
         private final Map<NamePage, Boolean> verifiedPages = new HashMap<>();
 
-        Judge() {
+        CachingVerifier() {
             super(Nodes.CLUSTER);
         }
 

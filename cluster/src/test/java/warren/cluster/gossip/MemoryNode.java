@@ -70,7 +70,7 @@ public final class MemoryNode {
     private List<MemoryNode> uninstalled = new ArrayList<>();
 
     /// Requests from events, which [#react] handles.
-    private long outrun;
+    private long supersededBy;
 
     private @Nullable NodeRecord wanted;
 
@@ -180,7 +180,8 @@ public final class MemoryNode {
         settle();
     }
 
-    /// Stops the agent without a farewell. The disk keeps the records, and the tunnel continues.
+    /// Stops the agent without leaving the cluster. The disk keeps the records, and the tunnel
+    /// continues.
     public void crash() {
         cluster.note(name() + " crashes");
         disk = gossip().known();
@@ -229,13 +230,13 @@ public final class MemoryNode {
 
     public void rotate() {
         cluster.note(name() + " rotates");
-        gossip().rotate(drawn(), cluster.now());
+        gossip().rotate(freshSecret(), cluster.now());
         settle();
     }
 
     public void evict(MemoryNode other) {
         cluster.note(name() + " evicts " + other.name());
-        gossip().evict(other.id(), other.name(), drawn(), cluster.now());
+        gossip().evict(other.id(), other.name(), freshSecret(), cluster.now());
         settle();
     }
 
@@ -247,7 +248,7 @@ public final class MemoryNode {
         return done;
     }
 
-    private byte[] drawn() {
+    private byte[] freshSecret() {
         byte[] fresh = new byte[32];
         cluster.random().nextBytes(fresh);
         return fresh;
@@ -309,7 +310,7 @@ public final class MemoryNode {
                         Nodes.CLUSTER,
                         at.gossip().epochs().stream().map(Epoch::secret).toList(),
                         at.identity,
-                        at.new Port(),
+                        at.new Membership(),
                         cluster.random());
         List<JoinStep> result =
                 JoinPipe.run(initiator, responder, install -> at.admit(install, this), middle);
@@ -502,14 +503,14 @@ public final class MemoryNode {
         if (gossip == null) {
             return;
         }
-        if (outrun > 0) {
-            long above = outrun;
-            outrun = 0;
+        if (supersededBy > 0) {
+            long above = supersededBy;
+            supersededBy = 0;
             publishAbove(above);
         }
         if (rotationDue) {
             rotationDue = false;
-            gossip.rotate(drawn(), cluster.now());
+            gossip.rotate(freshSecret(), cluster.now());
         }
         if (epochsChanged) {
             epochsChanged = false;
@@ -571,16 +572,16 @@ public final class MemoryNode {
                 case GossipEvent.SecretDue(NodeRecord holder, int under) ->
                         fetchSecret(holder, under);
                 case GossipEvent.RotationDue() -> rotationDue = true;
-                case GossipEvent.OwnRecordOutrun(long above, _) -> outrun = above;
+                case GossipEvent.OwnRecordOutrun(long above, _) -> supersededBy = above;
                 case GossipEvent.RecordChanged(NodeRecord record) -> uninstalled(record);
                 case GossipEvent.Forgotten _, GossipEvent.NamesChanged _ -> {
-                    // a real agent removes the peer here, or answers by the names
+                    // a real agent removes the peer here, or updates its DNS records
                 }
             }
         }
     }
 
-    /// Lets one one-way delay pass whenever the other side begins to speak.
+    /// Lets one one-way delay pass whenever the direction of the stream changes.
     private final class Turns implements JoinPipe.Middle {
         private boolean responderSpoke = true;
 
@@ -603,7 +604,7 @@ public final class MemoryNode {
         }
     }
 
-    private final class Port implements JoinResponder.Cluster {
+    private final class Membership implements JoinResponder.Cluster {
         @Override
         public ClusterDescriptor descriptor() {
             return new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1);

@@ -40,7 +40,7 @@ final class RotationSimulationTest {
         awaitAnnounced(cluster);
     }
 
-    /// The cluster is busy: a second ago a node joined or came back, or two halves were connected.
+    /// The cluster is busy: a second ago a node joined or came back, or a partition healed.
     @ParameterizedTest
     @CsvSource({"joined, 0", "started, 0.1", "healed, 0.1"})
     void aRotationTakesAtMostFiveSecondsAlsoInABusyCluster(String event, double loss) {
@@ -55,7 +55,7 @@ final class RotationSimulationTest {
                     cluster.nodes().get(7).start();
                 }
                 default -> {
-                    halve(cluster);
+                    partition(cluster);
                     cluster.run(30 * SECOND);
                     cluster.connect((_, _) -> true);
                 }
@@ -88,7 +88,7 @@ final class RotationSimulationTest {
         }
     }
 
-    /// Only the member that let it in has its record when another node draws the secret.
+    /// Only the member that admitted it has its record when another node generates the secret.
     @Test
     void aNodeThatJoinsDuringARotationStays() {
         MemoryCluster cluster = formed(6, 20);
@@ -101,7 +101,7 @@ final class RotationSimulationTest {
         assertEquals(6, joiner.gossip().members().size());
     }
 
-    /// A member that was down let it in, with a token from before the rotation.
+    /// A member that was down admitted it, with a token from before the rotation.
     @Test
     void aNewcomerWithAnOldTokenIsDroppedWhenItsMemberMeetsTheOthers() {
         MemoryCluster cluster = formed(6, 21);
@@ -110,17 +110,17 @@ final class RotationSimulationTest {
         cluster.run(70 * SECOND);
         cluster.nodes().getFirst().rotate();
         cluster.run(10 * SECOND);
-        MemoryNode stranger = cluster.boot();
-        Set<MemoryNode> astray = Set.of(away, stranger);
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        MemoryNode outsider = cluster.boot();
+        Set<MemoryNode> hostileSide = Set.of(away, outsider);
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         away.start();
-        stranger.join(away);
+        outsider.join(away);
         cluster.run(5 * SECOND);
-        assertEquals(MemberState.ALIVE, away.stateOf(stranger), cluster::trace);
+        assertEquals(MemberState.ALIVE, away.stateOf(outsider), cluster::trace);
         cluster.connect((_, _) -> true);
-        awaitOneEpoch(cluster, 60, 2, stranger);
-        assertNull(away.stateOf(stranger), cluster::trace);
-        assertEquals(1, epoch(stranger));
+        awaitOneEpoch(cluster, 60, 2, outsider);
+        assertNull(away.stateOf(outsider), cluster::trace);
+        assertEquals(1, epoch(outsider));
     }
 
     @Test
@@ -187,7 +187,7 @@ final class RotationSimulationTest {
     @Test
     void ofTwoRotationsInTwoHalvesOneWinsAfterTheyMeet() {
         MemoryCluster cluster = formed(20, 9);
-        Set<MemoryNode> left = halve(cluster);
+        Set<MemoryNode> left = partition(cluster);
         cluster.nodes().get(1).rotate();
         cluster.nodes().get(12).rotate();
         cluster.run(60 * SECOND);
@@ -265,14 +265,14 @@ final class RotationSimulationTest {
             out.rotate();
             cluster.run(5 * SECOND);
         }
-        assertTrue(epoch(away) >= 4, () -> "not led astray: " + cluster.trace());
+        assertTrue(epoch(away) >= 4, () -> "not misled: " + cluster.trace());
         cluster.connect((_, _) -> true);
         awaitOneEpoch(cluster, 90, 2, out);
         assertNull(away.stateOf(out), cluster::trace);
         awaitAnnounced(cluster, out);
     }
 
-    /// Like before, but with an invented identity beside it. That stays with the member that was
+    /// As above, but with a forged identity as well. That identity stays with the member that was
     /// down for a minute at most, and no other member ever adds it.
     @Test
     void anInventedIdentityCannotEnterThroughAMemberThatWasDown() {
@@ -284,8 +284,8 @@ final class RotationSimulationTest {
         cluster.nodes().getFirst().evict(out);
         cluster.run(10 * SECOND);
         MemoryNode fresh = cluster.boot();
-        Set<MemoryNode> astray = Set.of(away, out, fresh);
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        Set<MemoryNode> hostileSide = Set.of(away, out, fresh);
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         away.start();
         fresh.join(away);
         cluster.run(10 * SECOND);
@@ -297,13 +297,13 @@ final class RotationSimulationTest {
             assertNull(node.stateOf(fresh), () -> node + "\n" + cluster.trace());
             assertEquals(6, node.gossip().members().size(), node::name);
         }
-        for (Epoch held : fresh.gossip().epochs()) { // it may draw some secrets itself
+        for (Epoch held : fresh.gossip().epochs()) { // it may generate some secrets itself
             assertTrue(held.tag() != tagOfFirst(cluster), cluster::trace);
         }
     }
 
     /// The others do not accept a rotation by an unknown identity, whatever its number. Otherwise
-    /// anybody with a leaked token could give them a secret of his own.
+    /// any holder of a leaked token could give them a secret of its choice.
     @Test
     void aRotationByAStrangerWithALeakedTokenReachesNobodyElse() {
         MemoryCluster cluster = formed(6, 15);
@@ -312,21 +312,21 @@ final class RotationSimulationTest {
         cluster.run(20 * SECOND);
         cluster.nodes().getFirst().rotate();
         cluster.run(10 * SECOND);
-        MemoryNode stranger = cluster.boot();
-        Set<MemoryNode> astray = Set.of(away, stranger);
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        MemoryNode outsider = cluster.boot();
+        Set<MemoryNode> hostileSide = Set.of(away, outsider);
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         away.start();
-        stranger.join(away);
+        outsider.join(away);
         cluster.run(5 * SECOND);
         for (int i = 0; i < 3; i++) {
-            stranger.rotate();
+            outsider.rotate();
             cluster.run(5 * SECOND);
         }
         cluster.connect((_, _) -> true);
         cluster.run(60 * SECOND);
-        for (MemoryNode node : honest(cluster, away, stranger)) {
+        for (MemoryNode node : honest(cluster, away, outsider)) {
             assertEquals(2, epoch(node), cluster::trace);
-            assertNull(node.stateOf(stranger), cluster::trace);
+            assertNull(node.stateOf(outsider), cluster::trace);
         }
     }
 
@@ -354,9 +354,9 @@ final class RotationSimulationTest {
         MemoryCluster cluster = formed(12, 17);
         MemoryNode one = cluster.nodes().get(11);
         MemoryNode other = cluster.nodes().get(2);
-        halve(cluster);
-        cluster.nodes().get(1).evict(one); // in the right half
-        cluster.nodes().get(9).evict(other); // in the left half
+        partition(cluster);
+        cluster.nodes().get(1).evict(one); // on the right side
+        cluster.nodes().get(9).evict(other); // on the left side
         cluster.run(40 * SECOND);
         cluster.connect((_, _) -> true);
         long took = cluster.runUntilTrue(120 * SECOND, () -> allEvicted(cluster, one, other));
@@ -371,14 +371,14 @@ final class RotationSimulationTest {
         assertEquals(sure, tagOfFirst(cluster), "one more rotation is enough");
     }
 
-    /// Nothing shows which half is right, and an evicted node must not come back: people must
+    /// Nothing shows which side is right, and an evicted node must not come back: an operator must
     /// decide.
     @Test
     void twoHalvesThatEvictEachOthersEvictorStayApartAndSaySo() {
         MemoryCluster cluster = formed(8, 18);
         MemoryNode one = cluster.nodes().get(1);
         MemoryNode other = cluster.nodes().get(6);
-        halve(cluster);
+        partition(cluster);
         one.evict(other);
         other.evict(one);
         cluster.run(10 * SECOND);
@@ -398,14 +398,14 @@ final class RotationSimulationTest {
     void aMemberTakesNoSecretFromANodeThatItDoesNotKnow() {
         MemoryCluster cluster = formed(4, 27);
         MemoryNode member = cluster.nodes().get(1);
-        MemoryNode stranger = cluster.boot();
-        stranger.rotate();
+        MemoryNode outsider = cluster.boot();
+        outsider.rotate();
         member.welcomed(
                 new JoinStep.Joined(
                         new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
-                        stranger.gossip().own(),
-                        List.of(new KnownNode(stranger.gossip().own(), MemberState.ALIVE, 1)),
-                        new JoinStep.News(stranger.gossip().epochs(), List.of())));
+                        outsider.gossip().own(),
+                        List.of(new KnownNode(outsider.gossip().own(), MemberState.ALIVE, 1)),
+                        new JoinStep.News(outsider.gossip().epochs(), List.of())));
         assertEquals(1, epoch(member), cluster::trace);
         assertEquals(3, member.gossip().members().size(), cluster::trace);
     }
@@ -432,13 +432,13 @@ final class RotationSimulationTest {
         assertEquals(1, epoch(fresh));
     }
 
-    /// One half evicts a node, and the other half evicts the evictor.
+    /// One side of a partition evicts a node, and the other side evicts the evictor.
     @Test
     void anEvictedNodeStaysOutWhenTheOtherHalfEvictsItsEvictor() {
         MemoryCluster cluster = formed(8, 24);
         MemoryNode evictor = cluster.nodes().getFirst();
         MemoryNode out = cluster.nodes().get(7);
-        halve(cluster);
+        partition(cluster);
         evictor.evict(out);
         cluster.nodes().get(5).evict(evictor);
         cluster.run(20 * SECOND);
@@ -470,15 +470,15 @@ final class RotationSimulationTest {
     }
 
     /// It shows a member that was down a secret of its own, which evicts the evictor, together with
-    /// an eviction that all know. The member joins both lines and signs.
+    /// an eviction that all know. The member merges both chains and signs.
     @Test
     void aMisledMemberCannotBringBackAnEvictedNode() {
         MemoryCluster cluster = formed(8, 25);
         MemoryNode evictor = cluster.nodes().getFirst();
         MemoryNode away = cluster.nodes().get(6);
         MemoryNode out = cluster.nodes().get(7);
-        Set<MemoryNode> astray = Set.of(away, out);
-        cluster.connect((a, b) -> astray.contains(a) == astray.contains(b));
+        Set<MemoryNode> hostileSide = Set.of(away, out);
+        cluster.connect((a, b) -> hostileSide.contains(a) == hostileSide.contains(b));
         evictor.evict(out);
         away.evict(evictor);
         cluster.run(20 * SECOND);
@@ -509,7 +509,7 @@ final class RotationSimulationTest {
         assertEquals(expected, apart, () -> from + "\n" + cluster.trace());
     }
 
-    private static Set<MemoryNode> halve(MemoryCluster cluster) {
+    private static Set<MemoryNode> partition(MemoryCluster cluster) {
         int size = cluster.nodes().size();
         Set<MemoryNode> left = new HashSet<>(cluster.nodes().subList(0, size / 2));
         cluster.connect((a, b) -> left.contains(a) == left.contains(b));
@@ -523,7 +523,7 @@ final class RotationSimulationTest {
                 .toList();
     }
 
-    /// Whether the others hold one secret, drawn after these evictions were joined.
+    /// Whether the others hold one secret, generated after these evictions were merged.
     private static boolean allEvicted(MemoryCluster cluster, MemoryNode... out) {
         return honest(cluster, out).stream()
                 .allMatch(

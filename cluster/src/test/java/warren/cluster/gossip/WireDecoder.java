@@ -90,7 +90,8 @@ final class WireDecoder {
                 curve.publicKey(new PrivateKey(Nodes.secret(peer).toBytes())));
     }
 
-    /// Both sides draw fixed ephemeral keys, so either half of a recorded exchange can be replayed.
+    /// Both sides generate fixed ephemeral keys, so either half of a recorded exchange can be
+    /// replayed.
     static JoinInitiator initiator() {
         return new JoinInitiator(
                 "seed", Nodes.CLUSTER, SECRET, SENDER, entry(SENDER).record, new Random(1));

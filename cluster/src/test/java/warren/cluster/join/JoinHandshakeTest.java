@@ -87,7 +87,7 @@ final class JoinHandshakeTest {
         return new RandomGenerator() {
             @Override
             public long nextLong() {
-                throw new IllegalStateException("only whole keys are drawn");
+                throw new IllegalStateException("only whole keys are generated");
             }
 
             @Override

@@ -92,7 +92,7 @@ final class JoinTest {
         Iterator<JoinStep> steps = responder.installed();
         assertInstanceOf(JoinStep.Send.class, steps.next(), "WELCOME");
         assertInstanceOf(JoinStep.Send.class, steps.next(), "the first NODES");
-        assertTrue(furthest > 0 && furthest < 150, "taken up to record " + furthest);
+        assertTrue(furthest > 0 && furthest < 150, "read up to record " + furthest);
         steps.forEachRemaining(step -> {});
         assertEquals(known.size() - 1, furthest);
         initiator.close();
@@ -181,7 +181,7 @@ final class JoinTest {
     }
 
     private JoinResponder responder(List<ClusterSecret> secrets) {
-        return new JoinResponder(Nodes.CLUSTER, secrets, member, new Port(), random);
+        return new JoinResponder(Nodes.CLUSTER, secrets, member, new Membership(), random);
     }
 
     @Test
@@ -333,7 +333,7 @@ final class JoinTest {
         assertEquals(5, heard);
         IpAddress neighbour = IpAddress.parse("2001:db8::2");
         assertTrue(!limiter.hear(neighbour, false, 0), "the same /64");
-        assertTrue(limiter.hear(neighbour, true, 0), "an old secret blocks no newcomer");
+        assertTrue(limiter.hear(neighbour, true, 0), "an old secret blocks no new node");
         assertTrue(limiter.hear(IpAddress.parse("192.0.2.1"), false, 0));
         assertTrue(limiter.hear(source, false, 2_000_000_000L));
     }
@@ -357,7 +357,7 @@ final class JoinTest {
     }
 
     private JoinResponder responder() {
-        return new JoinResponder(Nodes.CLUSTER, List.of(SECRET), member, new Port(), random);
+        return new JoinResponder(Nodes.CLUSTER, List.of(SECRET), member, new Membership(), random);
     }
 
     private List<JoinStep> run(JoinInitiator initiator, JoinResponder responder) {
@@ -383,7 +383,7 @@ final class JoinTest {
         return out.toBytes();
     }
 
-    /// Flips one bit of one frame, counted over both directions. Spares the frame's length, since
+    /// Flips one bit of one frame, counted over both directions. Skips the frame's length, since
     /// that would only make the other side wait.
     private static final class Flip implements JoinPipe.Middle {
         private final int frame;
@@ -422,7 +422,7 @@ final class JoinTest {
         installed.add(step.joiner());
     }
 
-    private final class Port implements JoinResponder.Cluster {
+    private final class Membership implements JoinResponder.Cluster {
         @Override
         public ClusterDescriptor descriptor() {
             return new ClusterDescriptor(Nodes.CLUSTER, "lab", OverlayNetwork.DEFAULT, 1);

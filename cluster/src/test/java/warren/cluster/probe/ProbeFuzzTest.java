@@ -5,7 +5,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 import warren.net.PrivateKey;
 
-/// Whatever strangers send, no exception is thrown and nothing is taken for a probe.
+/// Arbitrary bytes never throw and are never accepted as a probe.
 class ProbeFuzzTest {
     private static final ProbeKey KEY = ProbeTest.key(secret(1), secret(2));
 
@@ -19,7 +19,7 @@ class ProbeFuzzTest {
     void openTakesAnything(byte[] data) {
         long _ = Probe.tag(data);
         if (Probe.open(data, KEY) != null) {
-            throw new AssertionError("a stranger's datagram was taken");
+            throw new AssertionError("an unauthenticated datagram was accepted");
         }
     }
 }

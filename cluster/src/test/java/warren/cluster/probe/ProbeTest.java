@@ -39,20 +39,20 @@ class ProbeTest {
     @ParameterizedTest
     @ValueSource(ints = {Probe.LENGTH, 1472, 8952, 65_507})
     void aQuestionArrivesInItsSize(int size) {
-        Probe question = new Probe(size, 1L << 40, null);
-        byte[] datagram = question.seal(ab);
+        Probe request = new Probe(size, 1L << 40, null);
+        byte[] datagram = request.seal(ab);
         assertEquals(size, datagram.length);
         assertEquals(ba.peerTag(), Probe.tag(datagram));
-        assertEquals(question, Probe.open(datagram, ba));
+        assertEquals(request, Probe.open(datagram, ba));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
     void anAnswerIsSmallAndSaysWhereTheQuestionCameFrom(String address) {
-        Probe answer = new Probe(1472, 7, Endpoint.of(IpAddress.parse(address), 51820));
-        byte[] datagram = answer.seal(ba);
+        Probe reply = new Probe(1472, 7, Endpoint.of(IpAddress.parse(address), 51820));
+        byte[] datagram = reply.seal(ba);
         assertEquals(Probe.LENGTH, datagram.length);
-        assertEquals(answer, Probe.open(datagram, ab));
+        assertEquals(reply, Probe.open(datagram, ab));
     }
 
     @Test

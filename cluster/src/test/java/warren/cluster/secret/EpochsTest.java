@@ -19,7 +19,7 @@ import warren.cluster.node.Nodes;
 import warren.cluster.secret.Epochs.Choice;
 import warren.cluster.store.StateFiles;
 
-/// Which of two lines of secrets two nodes continue with. `A` to `E` are the members of a cluster;
+/// Which of two chains of secrets two nodes continue with. `A` to `E` are the members of a cluster;
 /// all hold its first secret.
 final class EpochsTest {
     private static final Identity A = Nodes.identity(1);
@@ -30,8 +30,8 @@ final class EpochsTest {
     private static final Epochs FIRST =
             new Epochs(List.of(new Epoch(new ClusterSecret(1, Nodes.secret(1).toBytes()), null)));
 
-    /// A node's line of secrets, and the nodes that it considers members.
-    private record Side(Epochs line, Set<IdentityKey> members) {
+    /// A node's chain of secrets, and the nodes that it considers members.
+    private record Side(Epochs chain, Set<IdentityKey> members) {
         static Side first() {
             return new Side(FIRST, Set.of(A.key(), B.key(), C.key(), D.key(), E.key()));
         }
@@ -41,28 +41,28 @@ final class EpochsTest {
             for (Identity each : out) {
                 evictions.add(Eviction.sign(each.id(), "n", author, Nodes.CLUSTER));
             }
-            return draw(author, seed, evictions);
+            return next(author, seed, evictions);
         }
 
-        /// Draws the secret that joins this line with another.
+        /// Generates the secret that merges this chain with another.
         Side join(Identity author, int seed, Side other) {
             List<Eviction> evictions = new ArrayList<>();
-            other.line.since(line).forEach(step -> evictions.addAll(step.evictions()));
-            return draw(author, seed, evictions);
+            other.chain.since(chain).forEach(step -> evictions.addAll(step.evictions()));
+            return next(author, seed, evictions);
         }
 
-        private Side draw(Identity author, int seed, List<Eviction> evictions) {
+        private Side next(Identity author, int seed, List<Eviction> evictions) {
             Set<IdentityKey> left = new HashSet<>(members);
             evictions.forEach(it -> left.removeIf(key -> key.id().equals(it.evicted())));
-            ClusterSecret before = line.newest().secret();
+            ClusterSecret before = chain.newest().secret();
             ClusterSecret next =
                     new ClusterSecret(before.number() + 1, Nodes.secret(seed).toBytes());
             Rotation rotation = Rotation.sign(next, before, evictions, author, Nodes.CLUSTER);
-            return new Side(line.with(new Epoch(next, rotation)), left);
+            return new Side(chain.with(new Epoch(next, rotation)), left);
         }
 
         Choice choose(Side other) {
-            return line.choose(other.line, members, other.members, Set.of());
+            return chain.choose(other.chain, members, other.members, Set.of());
         }
     }
 
@@ -94,7 +94,7 @@ final class EpochsTest {
         assertEquals(Choice.APART, members.choose(first.rotate(C, 8, A, D)));
     }
 
-    /// An identity that D made up could evict D too, to pass for a line that covers ours.
+    /// An identity that D forged could evict D too, to pass for a chain that covers ours.
     @Test
     void anotherEvictionOfTheSameNodeDoesNotCoverOurs() {
         Side members = first.rotate(A, 7, D);
@@ -114,12 +114,12 @@ final class EpochsTest {
     @Test
     void aNodeThatWasOutBeforeTheLinesPartedIsNotEvictedAgain() {
         Side members = first.rotate(A, 7);
-        Epochs replay = first.rotate(B, 8, D).line;
+        Epochs replay = first.rotate(B, 8, D).chain;
         Choice choice =
-                members.line.choose(replay, members.members, members.members, Set.of(D.id()));
+                members.chain.choose(replay, members.members, members.members, Set.of(D.id()));
         assertEquals(
-                members.line.choose(
-                        first.rotate(B, 8).line, members.members, members.members, Set.of()),
+                members.chain.choose(
+                        first.rotate(B, 8).chain, members.members, members.members, Set.of()),
                 choice);
     }
 
@@ -143,7 +143,7 @@ final class EpochsTest {
         assertEquals(Choice.OURS, joined.choose(other));
     }
 
-    /// D is evicted. B was down, met D first, and joined its own eviction of E with that of A by D.
+    /// D is evicted. B was down, met D first, and merged its own eviction of E with that of A by D.
     @Test
     void aNodeThatPassesOnAnEvictionDoesNotVouchForIt() {
         Side members = first.rotate(C, 7, D);
@@ -152,10 +152,10 @@ final class EpochsTest {
         assertEquals(Choice.APART, members.choose(misled));
         assertEquals(Choice.APART, misled.choose(members));
         Side again = first.rotate(B, 11).join(B, 12, misled);
-        assertEquals(Choice.APART, members.choose(again), "also at second hand");
+        assertEquals(Choice.APART, members.choose(again), "also when forwarded");
     }
 
-    /// B drew a secret while the cluster was cut, and it lost to one of D. Then D was evicted. It
+    /// B generated a secret during a partition, and it lost to one of D. Then D was evicted. It
     /// returns with the secret of B and a list without itself or the evictor.
     @Test
     void aSecretThatLostDoesNotUndoAnEviction() {
@@ -166,10 +166,10 @@ final class EpochsTest {
                         Set.of(B.key(), C.key()),
                         Set.of(A.key(), B.key(), C.key()),
                         lost.members)) {
-            Choice choice = members.choose(new Side(lost.line, list));
+            Choice choice = members.choose(new Side(lost.chain, list));
             assertTrue(choice == Choice.OURS || choice == Choice.APART, choice::name);
         }
-        assertEquals(Choice.THEIRS, lost.choose(members), "whoever still has it comes back");
+        assertEquals(Choice.THEIRS, lost.choose(members), "a node that still has it returns");
     }
 
     @Test
@@ -180,27 +180,28 @@ final class EpochsTest {
         assertEquals(Choice.APART, other.choose(one));
     }
 
-    /// D does not know yet that it is out, and joins its line with that of a third part.
+    /// D does not know yet that it is evicted, and merges its chain with that of a third part.
     @Test
     void theEvictionsInALineThatAnEvictedNodeDrewHoldAll() {
         Side members = first.rotate(A, 7, D);
         Side others = first.rotate(B, 8, E).rotate(D, 9);
         assertEquals(Choice.BOTH, members.choose(others));
-        assertEquals(Choice.OURS, others.choose(members), "members would not take what it drew");
+        assertEquals(Choice.OURS, others.choose(members), "members reject its secret");
         assertEquals(Choice.THEIRS, others.choose(members.join(A, 10, others)));
     }
 
     @Test
     void aSecretThatOnlyLooksLikeOursProvesNothing() {
         Side ahead = first.rotate(A, 7);
-        Rotation genuine = ahead.line.newest().rotation();
+        Rotation real = ahead.chain.newest().rotation();
         ClusterSecret guess = new ClusterSecret(2, Nodes.secret(99).toBytes());
-        assertFalse(genuine.isOf(guess));
+        assertFalse(real.isOf(guess));
         Side misled = first.rotate(Nodes.identity(99), 99).rotate(Nodes.identity(99), 98);
         assertEquals(Choice.OURS, ahead.choose(misled));
     }
 
-    /// Whatever the two sides drew and evicted: one takes over exactly if the other keeps its line.
+    /// Whatever the two sides generated and evicted: one adopts the other's chain exactly if the
+    /// other keeps it.
     @Test
     void bothSidesDecideTheSame() {
         List<Identity> authors = List.of(A, B, C, D);
@@ -240,14 +241,14 @@ final class EpochsTest {
     @Test
     void aLineIsSoundOnlyIfEachSecretFollowsTheNext() {
         Side three = first.rotate(A, 7).rotate(B, 8, D);
-        List<Epoch> held = three.line.held();
-        assertTrue(three.line.isSound(Nodes.CLUSTER));
-        assertFalse(three.line.isSound(new ClusterId(9)), "signed for another cluster");
+        List<Epoch> held = three.chain.held();
+        assertTrue(three.chain.isSound(Nodes.CLUSTER));
+        assertFalse(three.chain.isSound(new ClusterId(9)), "signed for another cluster");
         assertFalse(new Epochs(List.of(held.get(0), held.get(2))).isSound(Nodes.CLUSTER));
         assertFalse(new Epochs(List.of(held.get(1), held.get(0))).isSound(Nodes.CLUSTER));
         Eviction elsewhere = Eviction.sign(C.id(), "n", B, new ClusterId(9));
-        Side copied = three.draw(A, 9, List.of(elsewhere));
-        assertFalse(copied.line.isSound(Nodes.CLUSTER), "evicted in another cluster");
+        Side copied = three.next(A, 9, List.of(elsewhere));
+        assertFalse(copied.chain.isSound(Nodes.CLUSTER), "evicted in another cluster");
         ClusterSecret far = new ClusterSecret(9, Nodes.secret(9).toBytes());
         ClusterSecret before = held.getFirst().secret();
         Rotation skips = Rotation.sign(far, before, List.of(), A, Nodes.CLUSTER);
@@ -261,23 +262,23 @@ final class EpochsTest {
         for (int i = 2; i < 9; i++) {
             side = side.rotate(A, i);
         }
-        assertEquals(List.of(8, 7, 6, 5), side.line.held().stream().map(Epoch::number).toList());
-        assertTrue(side.line.isSound(Nodes.CLUSTER));
+        assertEquals(List.of(8, 7, 6, 5), side.chain.held().stream().map(Epoch::number).toList());
+        assertTrue(side.chain.isSound(Nodes.CLUSTER));
     }
 
     @Test
     void secretsStatementsAndEvictionsSurviveTheDisk() {
-        Epochs line = first.rotate(A, 7).rotate(B, 8, C, D).line();
-        List<Eviction> some = line.newest().rotation().evictions();
+        Epochs chain = first.rotate(A, 7).rotate(B, 8, C, D).chain();
+        List<Eviction> some = chain.newest().rotation().evictions();
         assertEquals(2, some.size());
-        var content = new StateFiles.SecretsFile(Nodes.CLUSTER, line.held(), some);
+        var content = new StateFiles.SecretsFile(Nodes.CLUSTER, chain.held(), some);
         assertEquals(content, StateFiles.parseSecrets(StateFiles.secrets(content)));
     }
 
     @Test
     void statementsFromStrangersNeverThrow() {
         Random random = new Random(4);
-        byte[] valid = first.rotate(A, 7, C).line().newest().rotation().toBytes();
+        byte[] valid = first.rotate(A, 7, C).chain().newest().rotation().toBytes();
         for (int i = 0; i < 5000; i++) {
             byte[] bytes = random.nextBoolean() ? valid.clone() : new byte[random.nextInt(300)];
             for (int j = 0; j < bytes.length; j += 1 + random.nextInt(20)) {
@@ -289,7 +290,7 @@ final class EpochsTest {
             }
         }
         assertNull(Rotation.parse(new byte[3]));
-        byte[] self = first.rotate(A, 7, A).line().newest().rotation().toBytes();
-        assertNull(Rotation.parse(self), "nobody evicts itself");
+        byte[] self = first.rotate(A, 7, A).chain().newest().rotation().toBytes();
+        assertNull(Rotation.parse(self), "a node cannot evict itself");
     }
 }

@@ -11,9 +11,9 @@ import warren.wireguard.Blake2s;
 import warren.wireguard.MessageKind;
 import warren.wireguard.MessageLayout;
 
-/// Decides who gets a member's datagram. It can tell without a key: the first message of a
-/// handshake is marked with its receiver's public key (mac1). All others name an index that their
-/// receiver drew and told in the handshake. Allocates nothing. Confined to the loop.
+/// Selects the recipient of a member's datagram, without any secret key: a handshake initiation is
+/// marked with its receiver's public key (mac1), and all other messages carry an index that their
+/// receiver chose in the handshake. Allocates nothing. Confined to the loop.
 final class Forwarder {
     private final Indices indices;
     private Limits limits;
@@ -21,7 +21,8 @@ final class Forwarder {
     private final byte[] initiation = new byte[MessageLayout.INITIATION_LENGTH];
     private final byte[] mac1 = new byte[MessageLayout.MAC];
 
-    /// Datagrams of members that were not forwarded: no member was meant, or it was too much.
+    /// Datagrams of members that were not forwarded: no recipient was found, or a limit was
+    /// exceeded.
     private long lost;
 
     private long limited;
@@ -32,7 +33,7 @@ final class Forwarder {
         this.limits = new Limits(RelayOptions.MBIT, seed);
     }
 
-    /// Sets the most to forward, in 10⁶ bits a second.
+    /// Sets the bandwidth limit, in 10⁶ bits a second.
     void limit(int mbit) {
         if (mbit != limits.mbit) {
             limits = new Limits(mbit, limits.seed);
@@ -81,11 +82,11 @@ final class Forwarder {
                 if (!sender.allowHandshake(nowNanos)) {
                     yield null;
                 }
-                long named = offset + MessageLayout.RESPONSE_RECEIVER;
+                long receiverOffset = offset + MessageLayout.RESPONSE_RECEIVER;
                 Member receiver =
                         kind == MessageKind.INITIATION
                                 ? initiationTarget(members, memory, offset)
-                                : named(members, sender, memory, named, second);
+                                : indexOwner(members, sender, memory, receiverOffset, second);
                 int index = memory.get(MessageLayout.LE32, offset + MessageLayout.SENDER);
                 boolean usable =
                         receiver != null
@@ -94,9 +95,14 @@ final class Forwarder {
                 yield usable ? receiver : null;
             }
             case COOKIE_REPLY ->
-                    named(members, sender, memory, offset + MessageLayout.COOKIE_RECEIVER, second);
+                    indexOwner(
+                            members,
+                            sender,
+                            memory,
+                            offset + MessageLayout.COOKIE_RECEIVER,
+                            second);
             case TRANSPORT ->
-                    named(
+                    indexOwner(
                             members,
                             sender,
                             memory,
@@ -106,8 +112,8 @@ final class Forwarder {
         };
     }
 
-    /// The member that the sender means by the index at `at`.
-    private @Nullable Member named(
+    /// The member that the sender addresses with the index at `at`.
+    private @Nullable Member indexOwner(
             Members members, Member sender, MemorySegment memory, long at, int second) {
         int index = memory.get(MessageLayout.LE32, at);
         return members.withId(indices.owner(sender, index, second));

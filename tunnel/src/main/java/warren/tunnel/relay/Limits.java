@@ -4,15 +4,15 @@ package warren.tunnel.relay;
 import java.util.concurrent.TimeUnit;
 import warren.net.limit.TokenBucket;
 
-/// How much the relay forwards in all, and half of that for each pair of members, both ways
-/// together. Confined to the loop.
+/// The relay's total bandwidth limit, and half of that for each pair of members, counting both
+/// directions. Confined to the loop.
 final class Limits {
-    /// As much as a queue of a router would hold.
+    /// About the depth of a router's queue.
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long BYTES_PER_MBIT = 1_000_000 / 8;
 
-    /// Pairs have their buckets by hash, so that memory is bounded: two may share one.
+    /// Pairs are hashed to buckets to bound memory, so two may share one.
     private static final int PAIRS = 4096;
 
     private final TokenBucket[] pairs = new TokenBucket[PAIRS];

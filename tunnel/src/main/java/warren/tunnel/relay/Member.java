@@ -12,10 +12,11 @@ import warren.net.PublicKey;
 import warren.net.limit.TokenBucket;
 import warren.wireguard.CookieKeys;
 
-/// Who may use the relay, and where. What can change belongs to the loop.
+/// A node that may use the relay, and its endpoint. Mutable state is confined to the loop, except
+/// for `mac1Keys`.
 final class Member {
-    /// More than a node needs that finds hundreds of peers at once. Each costs a hash for every
-    /// member, and a place among the indices.
+    /// Enough for a node that contacts hundreds of peers at once. Each handshake costs one hash per
+    /// member and an entry in the index table.
     private static final int HANDSHAKES_PER_SECOND = 50;
 
     private static final long HANDSHAKE_BURST_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -27,12 +28,13 @@ final class Member {
     /// The mac1 keys of its current WireGuard key and, during a rotation, its next one.
     volatile List<byte[]> mac1Keys;
 
-    /// The first bytes of a hash of the key. So nobody makes up a key that has another's.
+    /// The first bytes of a hash of the key. So an attacker cannot choose a key with another
+    /// member's id.
     final long id;
 
     private final TokenBucket handshakes = TokenBucket.ofNanos(HANDSHAKE_BURST_NANOS);
 
-    // The address of this relay that the member sends to. A NAT lets in answers from no other.
+    // The address of this relay that the member sends to. A NAT admits replies only from it.
     private boolean heard;
     private long localHigh;
     private long localLow;
