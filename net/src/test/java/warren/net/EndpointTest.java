@@ -18,7 +18,7 @@ final class EndpointTest {
     }
 
     @Test
-    void forgetsItsSourceAndKeepsTheRest() {
+    void withoutSourceKeepsTheRemoteAddress() {
         IpAddress source = IpAddress.parse("fe80::2");
         Endpoint sticky = new Endpoint(IpAddress.parse("fe80::1"), 7, 3, source, 3);
         Endpoint free = sticky.withoutSource();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class IpPrefixTest {
     @Test
-    void masksAndContainsAsArithmeticOnBigNumbersDoes() {
+    void maskAndContainsMatchBigIntegerArithmetic() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < 50_000; i++) {

@@ -91,7 +91,7 @@ final class KeyTest {
     }
 
     @Test
-    void secretsDoNotPrintAndAreGoneWhenDestroyed() {
+    void secretsAreRedactedAndWiped() {
         PrivateKey key = PrivateKey.ofBase64(BASE64);
         PresharedKey shared = PresharedKey.ofBase64(BASE64);
         assertEquals("PrivateKey(redacted)", key.toString());

@@ -20,7 +20,7 @@ final class HandshakeRateLimiterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, Long.MIN_VALUE, Long.MAX_VALUE - 100, -1})
-    void allowsABurstOfFiveAtAnyReadingOfTheClock(long now) {
+    void allowsABurstOfFiveAtAnyClockValue(long now) {
         assertEquals(5, allowed(A, 100, now));
     }
 
@@ -40,7 +40,7 @@ final class HandshakeRateLimiterTest {
     }
 
     @Test
-    void aWhole64IsOneIpv6Source() {
+    void ipv6SourcesShareALimitPerSlash64() {
         assertEquals(5, allowed(IpAddress.parse("2001:db8::1"), 10, 0));
         assertFalse(limiter.allow(IpAddress.parse("2001:db8::ffff:2"), 0));
         assertTrue(limiter.allow(IpAddress.parse("2001:db8:0:1::1"), 0));
@@ -54,7 +54,7 @@ final class HandshakeRateLimiterTest {
     }
 
     @Test
-    void aFullTableRefusesNewcomersAndKeepsItsBounds() {
+    void fullTableRefusesNewSources() {
         int allowed = 0;
         for (int i = 0; i < 100_000; i++) {
             allowed += limiter.allow(IpAddress.v4(i), 0) ? 1 : 0;

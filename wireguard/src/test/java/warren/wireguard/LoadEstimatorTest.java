@@ -11,14 +11,14 @@ final class LoadEstimatorTest {
     private final LoadEstimator load = new LoadEstimator(100, 20);
 
     @Test
-    void aRateBelowTheLimitIsNeverLoad() {
+    void rateBelowTheLimitIsNotLoad() {
         for (int i = 0; i < 10_000; i++) {
             assertFalse(load.onHandshake(ms(10L * i)));
         }
     }
 
     @Test
-    void aBurstBeyondTheLimitIsLoadForASecond() {
+    void excessBurstCausesOneSecondOfLoad() {
         for (int i = 0; i < 20; i++) {
             assertFalse(load.onHandshake(0));
         }

@@ -101,7 +101,7 @@ final class AddressAgreementTest {
     }
 
     @Test
-    void aNodeServesExactlyTheAddressesThatAreRoutedToIt() {
+    void nodeServesExactlyItsRoutedAddresses() {
         for (int round = 0; round < 10; round++) {
             List<Node> nodes = List.of(new Node(1), new Node(2), new Node(3), new Node(4));
             for (int step = 0; step < 150; step++) {

@@ -36,7 +36,7 @@ final class AddressClaimsTest {
     private final AddressPlan owner = plan(other);
 
     @Test
-    void anAddressInAnothersBlockIsAskedForAndThenHeld() {
+    void claimInPeersBlockIsTentativeThenEstablished() {
         owner.prepare(NO_PEERS, 0);
         IpAddress wanted = inBlockOf(owner, 40);
         Allocation.Wait wait =
@@ -61,7 +61,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void anAddressThatTheOwnerHasGivenOutIsRefusedAndNeverTakenFromIt() {
+    void addressAssignedByBlockOwnerIsRefused() {
         owner.prepare(NO_PEERS, 0);
         IpAddress used = given(owner.allocate("theirs", null, NO_PEERS, 0));
         assertInstanceOf(Allocation.Wait.class, plan.allocate("a", used, seen(other, owner), 0));
@@ -80,7 +80,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void aQuestionNeverBeatsAnAddressInUseHoweverEarlyItIs() {
+    void earlierTentativeClaimLosesToAddressInUse() {
         IpAddress used = IpAddress.parse("10.100.0.9");
         for (int i = 0; i < 5; i++) { // gives the claim a high counter
             given(
@@ -96,7 +96,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void ofTwoThatAskAtOnceOneGetsTheAddress() {
+    void oneOfTwoConcurrentClaimsWins() {
         IpAddress wanted = IpAddress.parse("10.100.0.9");
         List<Member> peers = seen(other, owner);
         assertInstanceOf(Allocation.Wait.class, plan.allocate("a", wanted, peers, 0));
@@ -127,7 +127,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void aSecondBlockIsTakenWhenTheFirstIsFullAndGivenBackWhenItHasLongBeenEmpty() {
+    void secondBlockIsClaimedWhenNeededAndReleasedWhenIdle() {
         int fits = fillFirstBlock();
         given(plan.allocate("one more", null, NO_PEERS, 0));
         assertEquals(2, blocks(plan));
@@ -148,7 +148,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void anEmptyBlockIsKeptWhileItIsTheOnlyRoomAndWhileItIsUsedNowAndThen() {
+    void emptyBlockIsKeptIfNeededOrRecentlyUsed() {
         fillFirstBlock();
         IpAddress second = given(plan.allocate("one more", null, NO_PEERS, 0));
         plan.release("one more");
@@ -164,7 +164,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void aBlockGivenBackWhileAnotherClaimsInItLeavesTheOthersClaimAlone() {
+    void releasingABlockKeepsPeerClaimsInIt() {
         fillFirstBlock();
         IpAddress second = given(plan.allocate("one more", null, NO_PEERS, 0));
         plan.release("one more");
@@ -203,7 +203,7 @@ final class AddressClaimsTest {
     }
 
     @Test
-    void moreAddressesThanARecordHoldsAreNamed() {
+    void addressesThatOverflowTheRecordAreReported() {
         int fits = fillFirstBlock();
         for (int i = 0; i < fits; i++) {
             given(plan.allocate("d" + i, null, NO_PEERS, 0));

@@ -45,7 +45,7 @@ final class AddressPlanTest {
     private final AddressPlan plan = plan("10.100.0.0/16", self);
 
     @Test
-    void aSingleNodeGivesAddressesAtOnce() {
+    void singleNodeAllocatesImmediately() {
         assertEquals(
                 address("10.100.0.2"),
                 given(plan.allocate("a", address("10.100.0.2"), NO_PEERS, 0)));
@@ -70,7 +70,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void aBlockIsChosenOutsideOthersAndTheFirst() {
+    void newBlockAvoidsClaimedBlocksAndTheFirst() {
         List<Member> others = owners("10.100.128.0/18", MemberState.DEAD, 7);
         for (int seed = 0; seed < 200; seed++) {
             AddressPlan some = new AddressPlan(OverlayNetwork.DEFAULT, self.id(), new Random(seed));
@@ -108,7 +108,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void blocksAreHalvedEachTimeThatHalfOfTheRestIsClaimed() {
+    void blockSizeHalvesWithFreeSpace() {
         List<Member> others = new ArrayList<>();
         List<Integer> lengths = new ArrayList<>();
         while (true) {
@@ -128,7 +128,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void aSeparateNetworkHasBlocksOfItsOwnAndNobodyElseGetsThem() {
+    void isolatedNetworkHasItsOwnBlocks() {
         IpPrefix subnet = IpPrefix.parse("10.100.200.0/24");
         IpAddress common = given(plan.allocate("a", null, NO_PEERS, 0));
         assertFalse(IpPrefix.parse("10.100.192.0/18").contains(common));
@@ -164,7 +164,7 @@ final class AddressPlanTest {
         "10.9.0.0/18, 10.9.63.192/26, ''",
         "10.9.0.0/19, 10.9.31.192/27, is the only network",
     })
-    void separateNetworksAreAllOfOneSize(String network, String subnet, String hint) {
+    void isolatedNetworksHaveAFixedSize(String network, String subnet, String hint) {
         Allocation result =
                 plan(network, self).allocateIn(IpPrefix.parse(subnet), "a", NO_PEERS, 0);
         String said =
@@ -175,7 +175,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void aFullNetworkSaysSo() {
+    void fullNetworkIsReported() {
         List<Member> others = owners("10.100.0.0/16", MemberState.DEAD, 1);
         Allocation.Refused refused =
                 assertInstanceOf(Allocation.Refused.class, plan.allocate("a", null, others, 0));
@@ -247,7 +247,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void everyAddressOfTheNetworkIsGivenOnceButFirstAndLast() {
+    void everyUsableAddressIsAllocatedOnce() {
         AddressPlan tiny = plan("10.9.0.0/26", self);
         Set<IpAddress> seen = new HashSet<>();
         for (int i = 0; i < 62; i++) {
@@ -304,7 +304,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void theLaterOwnerOfABlockKeepsItsAddressesAsSingles() {
+    void loserOfABlockKeepsAddressesAsSingleClaims() {
         plan.prepare(NO_PEERS, 0);
         IpAddress used = given(plan.allocate("a", null, NO_PEERS, 0));
         IpPrefix block = plan.claims().getFirst().prefix();
@@ -347,7 +347,7 @@ final class AddressPlanTest {
     }
 
     @Test
-    void theOwnerOfABlockSkipsSingleAddressesInItAndReportsConflicts() {
+    void blockOwnerSkipsClaimedAddressesAndPublishesItsOwn() {
         AddressPlan tiny = plan("10.9.0.0/26", self);
         tiny.prepare(NO_PEERS, 0);
         IpPrefix block = tiny.claims().getFirst().prefix();

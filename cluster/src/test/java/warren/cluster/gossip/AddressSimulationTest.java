@@ -73,7 +73,7 @@ final class AddressSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void afterAPartitionNoAddressIsInUseOnTwoNodesAndNoneWasGivenUp(long seed) {
+    void healedPartitionLeavesNoDuplicateOrLostAddress(long seed) {
         form(seed, 8);
         Random random = new Random(seed);
         churn(random, 15);
@@ -110,7 +110,7 @@ final class AddressSimulationTest {
     }
 
     @Test
-    void askingForAddressesInUseNeverIsolatesTheirUsers() {
+    void requestingAnAddressInUseCausesNoConflict() {
         form(3, 6);
         Random random = new Random(3);
         churn(random, 10);
@@ -133,7 +133,7 @@ final class AddressSimulationTest {
     }
 
     @Test
-    void aTotalRestartKeepsEveryAddressAndEveryClaim() {
+    void clusterRestartKeepsAddressesAndClaims() {
         form(9, 6);
         Random random = new Random(9);
         churn(random, 20);

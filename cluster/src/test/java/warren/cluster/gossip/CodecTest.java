@@ -56,7 +56,7 @@ final class CodecTest {
     private final Identity identity = Nodes.identity(1);
 
     @Test
-    void aTokenSurvivesItsText() {
+    void tokenRoundTrips() {
         JoinToken token = new JoinToken(Nodes.CLUSTER, Nodes.secret(1), SEEDS);
         String text = token.encode();
         assertTrue(text.startsWith("warren1."));
@@ -72,7 +72,7 @@ final class CodecTest {
     }
 
     @Test
-    void aDamagedTokenIsRefusedWithoutRepeatingIt() {
+    void damagedTokenIsRefusedWithoutEchoingIt() {
         String text = new JoinToken(Nodes.CLUSTER, Nodes.secret(1), SEEDS).encode();
         for (int i = 8; i < text.length(); i++) {
             char other = text.charAt(i) == 'A' ? 'B' : 'A';
@@ -90,7 +90,7 @@ final class CodecTest {
     }
 
     @Test
-    void aRecordWithEverythingSurvivesItsBytes() {
+    void recordWithAllFieldsRoundTrips() {
         NodeContent content =
                 new NodeContent(
                         5,
@@ -137,21 +137,21 @@ final class CodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0a00000018 0a00000118", "0a00000021", "0a0000", "0a00000118"})
-    void whatIsNoSubnetInATrustedOnesPlaceIsMalformed(String field) {
+    void invalidTrustedSubnetIsMalformed(String field) {
         byte[] value = HexFormat.of().parseHex(field.replace(" ", ""));
         byte[] bytes = new WireWriter().put(body()).field(21, value).put(new byte[64]).toBytes();
         assertEquals(Malformed.BAD_FIELD, NodeRecord.parse(bytes));
     }
 
     @Test
-    void fieldsOutOfOrderOrTwiceAreMalformed() {
+    void unorderedOrDuplicateFieldsAreMalformed() {
         byte[] body = body();
         byte[] twice = new WireWriter().put(body).field(9, new byte[4]).put(new byte[64]).toBytes();
         assertEquals(Malformed.BAD_FIELD, NodeRecord.parse(twice));
     }
 
     @Test
-    void theLongestRecordFitsADatagramAndALongerOneIsRefused() {
+    void recordLengthIsLimitedToOneDatagram() {
         List<Claim> claims = new ArrayList<>();
         for (int i = 0; i < NodeContent.MAX_CLAIMS; i++) {
             claims.add(Nodes.claim("10.100.1." + i, 100));
@@ -180,7 +180,7 @@ final class CodecTest {
     }
 
     @Test
-    void noChangedOrTruncatedByteGoesUnnoticed() {
+    void modifiedOrTruncatedRecordIsRejected() {
         byte[] bytes = Nodes.record(identity, "n", 1, Nodes.claim("10.100.4.0/26", 3)).toBytes();
         for (int i = 0; i < bytes.length; i++) {
             byte[] changed = bytes.clone();
@@ -192,13 +192,13 @@ final class CodecTest {
     }
 
     @Test
-    void aRecordOfAnotherClusterIsNotGenuine() {
+    void recordOfAnotherClusterFailsVerification() {
         NodeContent content = Nodes.content("a", 9);
         assertFalse(isGenuine(NodeRecord.sign(content, identity, new ClusterId(3)).toBytes()));
     }
 
     @Test
-    void aFarewellIsSignedAndLastsThroughTheCodec() {
+    void leaveRecordRoundTrips() {
         NodeRecord last =
                 NodeRecord.sign(
                         Nodes.content("a", 9, Nodes.claim("10.100.4.0/26", 3)).farewell(),
@@ -216,7 +216,7 @@ final class CodecTest {
     }
 
     @Test
-    void stateFilesSurviveAndDamageIsFound() {
+    void stateFilesRoundTripAndDetectDamage() {
         ClusterDescriptor cluster =
                 new ClusterDescriptor(Nodes.CLUSTER, "lab", OverlayNetwork.DEFAULT, 2);
         List<NodeRecord> records =
@@ -243,7 +243,7 @@ final class CodecTest {
     }
 
     @Test
-    void randomBytesAreNeverMoreThanMalformed() {
+    void randomBytesNeverThrow() {
         Random random = new Random(12);
         byte[] valid = Nodes.record(identity, "n", 1, Nodes.claim("10.100.4.0/26", 3)).toBytes();
         for (int i = 0; i < 20_000; i++) {

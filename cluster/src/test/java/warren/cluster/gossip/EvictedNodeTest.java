@@ -53,7 +53,7 @@ final class EvictedNodeTest {
     private static final long FIRST = Long.getLong("warren.seed", 1);
 
     @Test
-    void whateverAnEvictedNodeDoesItStaysOutAndTheMembersStayTogether() {
+    void evictedNodeCannotReturnOrSplitTheCluster() {
         int misled = 0;
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             misled += new Run(seed).simulate();

@@ -27,7 +27,7 @@ final class GossipSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"2, 3", "3, 3", "10, 3", "40, 6", "100, 6"})
-    void allSeeAllSoonAfterTheLastJoin(int size, int seconds) {
+    void membershipConvergesAfterTheLastJoin(int size, int seconds) {
         MemoryCluster cluster = new MemoryCluster(size);
         cluster.form(size);
         await(cluster, seconds, "all see all");
@@ -37,7 +37,7 @@ final class GossipSimulationTest {
     /// With seed 5, chance alone would delay the first probe by 4.5 s.
     @ParameterizedTest
     @ValueSource(longs = 5)
-    void aCrashAmongTwoHundredIsKnownToAllInTenSeconds(long seed) {
+    void twoHundredNodesDetectACrashInTenSeconds(long seed) {
         MemoryCluster cluster = new MemoryCluster(seed);
         cluster.populate(200);
         cluster.run(40 * SECOND);
@@ -49,7 +49,7 @@ final class GossipSimulationTest {
     /// exists. Either costs WireGuard's five seconds.
     @ParameterizedTest
     @ValueSource(longs = {9, 13, 18, 19})
-    void tenSeeAnEleventhWithinASecond(long seed) {
+    void joinSpreadsToTenNodesWithinASecond(long seed) {
         MemoryCluster cluster = new MemoryCluster(seed);
         cluster.populate(10);
         cluster.run(40 * SECOND);
@@ -60,7 +60,7 @@ final class GossipSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"2, 9", "3, 9", "10, 9", "60, 12"})
-    void aCrashIsKnownToAll(int size, int seconds) {
+    void allNodesDetectACrash(int size, int seconds) {
         MemoryCluster cluster = formed(size, 100 + size);
         cluster.nodes().get(1).crash();
         await(cluster, seconds, "crash known");
@@ -89,7 +89,7 @@ final class GossipSimulationTest {
 
     /// What 200 nodes do when half of them are cut off, and when they come back.
     @Test
-    void aCutOfHalfIsNoticedOnceAndHeals() {
+    void evenPartitionIsDetectedOnceAndHeals() {
         MemoryCluster cluster = new MemoryCluster(35);
         cluster.verifies(false);
         cluster.populate(200);
@@ -115,7 +115,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNewcomerVerifiesHundredsOfRecords() {
+    void joiningNodeVerifiesHundredsOfRecords() {
         MemoryCluster cluster = new MemoryCluster(36);
         cluster.verifies(false);
         cluster.populate(300);
@@ -128,7 +128,7 @@ final class GossipSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void nobodyIsDeclaredDeadFalselyAtFivePercentLoss(long seed) {
+    void noFalseDeathsAtFivePercentLoss(long seed) {
         MemoryCluster cluster = formed(20, seed);
         cluster.nodes().forEach(node -> node.events().clear());
         cluster.loss(0.05);
@@ -144,7 +144,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aTotalRestartFromOldStateNeedsNoHelp() {
+    void clusterRestartsFromSavedState() {
         MemoryCluster cluster = formed(10, 5);
         cluster.nodes().forEach(MemoryNode::crash);
         cluster.run(30 * SECOND);
@@ -156,7 +156,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNodeRestoredFromABackupFindsItsSequenceAgain() {
+    void restoredNodeRecoversItsSequenceNumber() {
         MemoryCluster cluster = formed(5, 6);
         MemoryNode node = cluster.nodes().get(2);
         for (int i = 1; i < 9; i++) {
@@ -178,7 +178,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNodeThatLeavesIsSeenToHaveLeftAndNotToDie() {
+    void leavingNodeBecomesLeftNotDead() {
         MemoryCluster cluster = formed(10, 7);
         MemoryNode leaver = cluster.nodes().get(4);
         leaver.leave();
@@ -200,7 +200,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNodeThatMissedAFarewellLearnsOfItLater() {
+    void missedLeaveIsRepaired() {
         MemoryCluster cluster = formed(10, 71);
         MemoryNode away = cluster.nodes().get(2);
         MemoryNode leaver = cluster.nodes().get(4);
@@ -216,7 +216,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aForgottenNodeIsOffAllListsUntilItSpeaksAgain() {
+    void forgottenNodeIsUnlistedUntilItReturns() {
         MemoryCluster cluster = formed(10, 72);
         MemoryNode dead = cluster.nodes().get(4);
         MemoryNode operator = cluster.nodes().get(7);
@@ -237,7 +237,7 @@ final class GossipSimulationTest {
 
     /// The node has not restarted: only its answer is new.
     @Test
-    void aNodeThatWasForgottenWhileItWasCutOffComesBack() {
+    void nodeForgottenDuringAPartitionReturns() {
         MemoryCluster cluster = formed(10, 73);
         MemoryNode away = cluster.nodes().get(4);
         cluster.nodes().forEach(node -> node.recovers(false));
@@ -250,7 +250,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNodeThatMissedAForgettingLearnsOfItLater() {
+    void missedForgetIsRepaired() {
         MemoryCluster cluster = formed(10, 74);
         MemoryNode dead = cluster.nodes().get(4);
         MemoryNode missing = cluster.nodes().get(2);
@@ -280,7 +280,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aNodeThatIsSuddenlyAloneAsksForRecoveryWithinThreeSeconds() {
+    void losingAllPeersTriggersRecoveryInThreeSeconds() {
         MemoryCluster cluster = formed(2, 8);
         MemoryNode lone = cluster.nodes().getFirst();
         assertEquals(0, lone.recoveries());
@@ -291,7 +291,7 @@ final class GossipSimulationTest {
 
     /// The whole cluster may be starting.
     @Test
-    void aNodeThatHasJustStartedAsksForRecoveryAfterFifteenSeconds() {
+    void startingNodeDelaysRecoveryFifteenSeconds() {
         MemoryCluster cluster = formed(2, 8);
         MemoryNode lone = cluster.nodes().getFirst();
         cluster.nodes().forEach(MemoryNode::crash);
@@ -303,7 +303,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void lossOnEveryOtherPathOfOneNodeDoesNotKillIt() {
+    void nodeWithHalfItsPathsDownStaysAlive() {
         MemoryCluster cluster = formed(10, 9);
         MemoryNode half = cluster.nodes().get(3);
         cluster.connect(
@@ -329,7 +329,7 @@ final class GossipSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void machinesThatAllStoppedComeBackInAnyOrder(long seed) {
+    void stoppedMachinesRejoinInAnyOrder(long seed) {
         MemoryCluster cluster = formed(20, 300 + seed);
         cluster.nodes().forEach(MemoryNode::lose);
         cluster.run(30 * SECOND);
@@ -345,7 +345,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void oneWayLinksKillNobody() {
+    void oneWayLinksCauseNoFalseDeaths() {
         MemoryCluster cluster = formed(20, 31);
         cluster.connect((a, b) -> a.index() % 4 != 0 || b.index() % 4 != 1);
         cluster.run(300 * SECOND);
@@ -354,7 +354,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aMachineFromABackupWithItsClockSetBackComesBack() {
+    void restoredMachineWithEarlierClockRejoins() {
         MemoryCluster cluster = formed(10, 32);
         MemoryNode node = cluster.nodes().get(4);
         for (int i = 1; i < 5; i++) {
@@ -372,7 +372,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void recordsConvergeWhileOnePacketInTenIsLost() {
+    void recordsConvergeAtTenPercentLoss() {
         MemoryCluster cluster = formed(30, 33);
         cluster.loss(0.1);
         for (int i = 0; i < 60; i++) {
@@ -384,7 +384,7 @@ final class GossipSimulationTest {
     }
 
     @Test
-    void aTunnelThatOutlivesItsAgentCarriesTheNextOne() {
+    void restartedAgentReusesTheRunningTunnel() {
         MemoryCluster cluster = formed(10, 34);
         MemoryNode node = cluster.nodes().get(2);
         node.crash();

@@ -46,7 +46,7 @@ final class GossipTest {
     }
 
     @Test
-    void aGenuinePingIsAnswered() {
+    void authenticatedPingIsAnswered() {
         receive(GossipLayout.PING, new byte[0]);
         assertEquals(List.of(GossipLayout.ACK), recorder.types());
     }
@@ -74,7 +74,7 @@ final class GossipTest {
     }
 
     @Test
-    void ourOwnDatagramSentBackIsNotGenuine() {
+    void reflectedDatagramIsRejected() {
         receive(GossipLayout.PING, new byte[0]);
         gossip.onDatagram(peerAddress, recorder.sent.getFirst(), 1);
         assertEquals(1, gossip.dropped(GossipDrop.BAD_MAC));
@@ -100,7 +100,7 @@ final class GossipTest {
     }
 
     @Test
-    void deadByHearsayIsSuspectUntilOurOwnSuspicionRunsOut() {
+    void reportedDeathOnlyStartsASuspicion() {
         learnThird(MemberState.ALIVE, 4);
         byte[] dead = state(third.id(), MemberState.DEAD, 1, 4);
         receive(GossipLayout.GOSSIP, dead);
@@ -120,7 +120,7 @@ final class GossipTest {
     }
 
     @Test
-    void aForgedRecordIsNotTaken() {
+    void forgedRecordIsRejected() {
         byte[] bytes = Nodes.record(third, "third", 1).toBytes();
         bytes[bytes.length - 1] ^= 1;
         NodeRecord forged = (NodeRecord) NodeRecord.parse(bytes);
@@ -135,7 +135,7 @@ final class GossipTest {
     }
 
     @Test
-    void aNewerRecordOfOursIsReportedAndMustBeExceeded() {
+    void newerOwnRecordIsReportedAndMustBeExceeded() {
         receive(
                 GossipLayout.GOSSIP,
                 GossipUpdate.node(Nodes.record(self, "own", 9), MemberState.ALIVE, 1));
@@ -146,7 +146,7 @@ final class GossipTest {
     }
 
     @Test
-    void aMachineThatWasSuspendedDoesNotDeclareOthersDead() {
+    void resumedMachineDeclaresNoPeerDead() {
         gossip.onTimer(13 * SECOND);
         gossip.onTimer(14 * SECOND); // the peer never answers, so it becomes suspect
         assertEquals(MemberState.SUSPECT, gossip.member(peer.id()).state());
@@ -159,7 +159,7 @@ final class GossipTest {
     }
 
     @Test
-    void theEndOfAnEarlierSuspicionDoesNotEndALaterOne() {
+    void staleTimerDoesNotExpireANewSuspicion() {
         learnThird(MemberState.ALIVE, 4);
         receive(GossipLayout.GOSSIP, state(third.id(), MemberState.SUSPECT, 1, 4));
         gossip.onTimer(5 * SECOND);
@@ -177,7 +177,7 @@ final class GossipTest {
     }
 
     @Test
-    void aSuspectIsToldThatItIsOneAndGetsNoOtherNews() {
+    void suspectReceivesOnlyItsOwnState() {
         receive(GossipLayout.GOSSIP, state(peer.id(), MemberState.SUSPECT, 1, 1));
         learnThird(MemberState.ALIVE, 1);
         recorder.sent.clear();
@@ -200,7 +200,7 @@ final class GossipTest {
     }
 
     @Test
-    void aPartitionEndsOnlyOnceNoMoreNodesDie() {
+    void rollCallWaitsUntilDeathsStop() {
         List<KnownNode> others = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             NodeRecord record = Nodes.record(Nodes.identity(40 + i), "n" + i, 1);
@@ -264,7 +264,7 @@ final class GossipTest {
     }
 
     @Test
-    void aNumberTakesAsManyBytesAsWereFoundBeforehand() {
+    void varintLengthMatchesTheEncoding() {
         for (int bits = 0; bits < 63; bits++) {
             for (long value : new long[] {(1L << bits) - 1, 1L << bits}) {
                 int length = new WireWriter().varint(value).length();
@@ -274,7 +274,7 @@ final class GossipTest {
     }
 
     @Test
-    void aNodeThatLeftIsDroppedAfterDaysAndHearsayDoesNotBringItBack() {
+    void leftNodeExpiresAndRumoursDoNotReviveIt() {
         learnThird(MemberState.ALIVE, 1);
         NodeRecord farewell =
                 NodeRecord.sign(Nodes.content("third", 1).farewell(), third, Nodes.CLUSTER);
@@ -307,7 +307,7 @@ final class GossipTest {
     }
 
     @Test
-    void anAuthenticMemberCannotMakeUsSendWithoutBound() {
+    void syncRepliesAreRateLimited() {
         for (int i = 0; i < 5000; i++) {
             receive(GossipLayout.SYNC_ROOT, new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
             receive(GossipLayout.SYNC_WANT, self.id().toBytes());
@@ -317,7 +317,7 @@ final class GossipTest {
     }
 
     @Test
-    void suspicionIsShorterTheMoreConfirmItAndLongerInLargeClusters() {
+    void suspicionTimeoutDependsOnConfirmationsAndSize() {
         assertEquals(6 * SECOND, Suspicion.timeoutNanos(2, 0));
         assertEquals(6 * SECOND, Suspicion.timeoutNanos(10, 0));
         assertEquals(4 * SECOND, Suspicion.timeoutNanos(10, 3));

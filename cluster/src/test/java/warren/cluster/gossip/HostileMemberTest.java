@@ -55,7 +55,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void aLiveNodeIsNotDeclaredDeadWhateverIsSaidOfIt() {
+    void falseReportsCannotKillALiveNode() {
         for (int i = 0; i < 200; i++) {
             long sequence = victim.gossip().own().sequence();
             int incarnation =
@@ -81,7 +81,7 @@ final class HostileMemberTest {
     /// Only dead nodes can be forgotten. For a live node the claim is a suspicion, which the node
     /// refutes.
     @Test
-    void aLiveNodeIsNotHiddenWhateverIsSaidOfIt() {
+    void falseReportsCannotForgetALiveNode() {
         for (int i = 0; i < 200; i++) {
             NodeRecord own = victim.gossip().own();
             int incarnation = victim.gossip().known().getFirst().incarnation() + random.nextInt(3);
@@ -107,7 +107,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void onlyANodeItselfCanSayThatItLeaves() {
+    void leaveCannotBeForged() {
         NodeRecord own = victim.gossip().own();
         for (MemoryNode other : honest()) {
             inject(other, GossipLayout.GOSSIP, GossipUpdate.node(own, MemberState.LEFT, 9));
@@ -134,7 +134,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void anotherNodesRecordIsNeitherChangedNorTakenBack() {
+    void recordCannotBeModifiedOrRolledBack() {
         NodeRecord newest = victim.gossip().own();
         byte[] changed = newest.toBytes();
         changed[60] ^= 1;
@@ -149,7 +149,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void aRecordUnderAnothersIdIsNotTaken() {
+    void recordWithMismatchedIdIsRejected() {
         Identity made = Nodes.identity(4711);
         NodeRecord record = Nodes.record(made, "made", 9);
         MemoryNode other = honest().getFirst();
@@ -172,7 +172,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void inventedNodesDoNotKeepRealOnesOut() {
+    void forgedNodesDoNotDisplaceRealOnes() {
         MemoryNode other = honest().getFirst();
         RecordJudge small =
                 new RecordJudge(Nodes.CLUSTER) {
@@ -204,7 +204,7 @@ final class HostileMemberTest {
     }
 
     @Test
-    void theAnswersItCanCauseAreBounded() {
+    void amplificationIsBounded() {
         List<KnownNode> nodes = manyNodes();
         for (int type = GossipLayout.PING; type <= GossipLayout.SYNC_WANT; type++) {
             Counter out = new Counter();
@@ -237,7 +237,7 @@ final class HostileMemberTest {
 
     /// Half a millisecond each: 1024 at once, and then fifty a second.
     @Test
-    void theSignaturesVerifiedForItAreBounded() {
+    void signatureVerificationsAreRateLimited() {
         MemoryNode other = honest().getFirst();
         AtomicInteger verified = new AtomicInteger();
         RecordJudge rejecting =

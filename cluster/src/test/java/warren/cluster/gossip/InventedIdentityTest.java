@@ -43,7 +43,7 @@ final class InventedIdentityTest {
     /// chain of the member that it misled seems to cover that of the others, with a list of its
     /// own.
     @Test
-    void anInventionThatEvictsItsInventorStaysOut() {
+    void forgedIdentityThatEvictsItsCreatorStaysOut() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             MemoryCluster cluster = formed(8, seed);
             List<MemoryNode> nodes = cluster.nodes();
@@ -90,7 +90,7 @@ final class InventedIdentityTest {
 
     /// Nothing is forged here: one side evicts the node later than the other.
     @Test
-    void aNodeThatJoinedBetweenTheEvictionsOfTwoHalvesIsOut() {
+    void nodeThatJoinedBetweenPartitionedEvictionsIsRemoved() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             MemoryCluster cluster = formed(7, seed);
             List<MemoryNode> nodes = cluster.nodes();
@@ -112,7 +112,7 @@ final class InventedIdentityTest {
     /// The evicted node kept a member's secret that was discarded. With it, it gives a member that
     /// was down a list without the winner, and with its forged identity.
     @Test
-    void aLostSecretBringsNobodyIn() {
+    void discardedSecretAdmitsNoNode() {
         MemoryCluster cluster = formed(8, 1);
         List<MemoryNode> nodes = cluster.nodes();
         MemoryNode away = nodes.get(6);
@@ -148,7 +148,7 @@ final class InventedIdentityTest {
 
     /// A joining node changes the secret while a member is alone with the evicted node.
     @Test
-    void aNewcomersRotationBringsNobodyIn() {
+    void rotationByANewMemberAdmitsNoForgedNode() {
         MemoryCluster cluster = formed(8, 1);
         List<MemoryNode> nodes = cluster.nodes();
         MemoryNode away = nodes.get(6);

@@ -46,7 +46,7 @@ final class MemberTableTest {
     /// Members are suspected, refute it with a later incarnation, die, and are evicted, in any
     /// order.
     @Test
-    void theListOfSuspectsHoldsExactlyThoseThatAreSuspect() {
+    void suspectListMatchesMemberStates() {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         long now = 0;

@@ -85,7 +85,7 @@ final class NamesSimulationTest {
     }
 
     @Test
-    void whatNobodyHeardIsRepaired() {
+    void antiEntropyRepairsLostPushes() {
         MemoryCluster cluster = formed(10, 2);
         MemoryNode node = cluster.nodes().get(3);
         cluster.says(
@@ -99,7 +99,7 @@ final class NamesSimulationTest {
     }
 
     @Test
-    void aRestartedNodeTakesBackWhatItSaidBefore() {
+    void restartedNodeWithdrawsItsOldNames() {
         MemoryCluster cluster = formed(10, 3);
         MemoryNode node = cluster.nodes().get(3);
         List<String> many = names("this-name-needs-a-lot-of-room-on-its-page-", 60);
@@ -137,7 +137,7 @@ final class NamesSimulationTest {
     }
 
     @Test
-    void whatAnotherNodeSignedIsNotBelieved() {
+    void pageSignedByAnotherNodeIsRejected() {
         MemoryCluster cluster = formed(3, 5);
         MemoryNode reader = cluster.nodes().get(0);
         MemoryNode liar = cluster.nodes().get(1);
@@ -165,7 +165,7 @@ final class NamesSimulationTest {
 
     /// Names cost an idle cluster one hash in each comparison, however many there are.
     @Test
-    void whoHasNoNewsPaysNothing() {
+    void unchangedNamesAddNoTraffic() {
         MemoryCluster plain = new MemoryCluster(4);
         MemoryCluster named = new MemoryCluster(4);
         for (MemoryCluster cluster : List.of(plain, named)) {
@@ -269,7 +269,7 @@ final class NamesSimulationTest {
     }
 
     @Test
-    void aRestartedNodeIsCurrentOnlyOnceItHasWhatItMissed() {
+    void restartedNodeIsCurrentOnlyAfterCatchingUp() {
         MemoryCluster cluster = formed(5, SEED);
         MemoryNode node = cluster.nodes().get(0);
         MemoryNode other = cluster.nodes().get(1);

@@ -95,7 +95,7 @@ final class NetworksSimulationTest {
     }
 
     @Test
-    void aChangeReachesTheFewCapableNodesAtOnceAndNoOthers() {
+    void changeIsFloodedOnlyToCapableNodes() {
         MemoryCluster cluster = cluster(50, SEED);
         List<MemoryNode> capable = cluster.nodes().subList(0, 4);
         List<MemoryNode> old = cluster.nodes().subList(4, 50);

@@ -32,7 +32,7 @@ final class RotationSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"2, 0, 1", "3, 0, 2", "24, 0.2, 5"})
-    void aRotationReachesAllAndAllAnnounceIt(int size, double loss, long seed) {
+    void allNodesAdoptAndAnnounceARotation(int size, double loss, long seed) {
         MemoryCluster cluster = formed(size, seed);
         cluster.loss(loss);
         cluster.nodes().get(1).rotate();
@@ -43,7 +43,7 @@ final class RotationSimulationTest {
     /// The cluster is busy: a second ago a node joined or came back, or a partition healed.
     @ParameterizedTest
     @CsvSource({"joined, 0", "started, 0.1", "healed, 0.1"})
-    void aRotationTakesAtMostFiveSecondsAlsoInABusyCluster(String event, double loss) {
+    void rotationTakesAtMostFiveSecondsUnderChurn(String event, double loss) {
         for (int seed = 40; seed < 45; seed++) {
             MemoryCluster cluster = formed(10, seed);
             cluster.loss(loss);
@@ -68,7 +68,7 @@ final class RotationSimulationTest {
 
     /// Three parts evict a node of another part each. Then they meet in any order.
     @Test
-    void theOrderInWhichPartsMeetDoesNotMatter() {
+    void partitionsMayHealInAnyOrder() {
         for (int seed = 60; seed < 66; seed++) {
             MemoryCluster cluster = formed(12, seed);
             List<MemoryNode> nodes = cluster.nodes();
@@ -103,7 +103,7 @@ final class RotationSimulationTest {
 
     /// A member that was down admitted it, with a token from before the rotation.
     @Test
-    void aNewcomerWithAnOldTokenIsDroppedWhenItsMemberMeetsTheOthers() {
+    void nodeAdmittedWithAnOldTokenIsDropped() {
         MemoryCluster cluster = formed(6, 21);
         MemoryNode away = cluster.nodes().get(5);
         away.crash();
@@ -124,7 +124,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void nobodyIsSuspectedBecauseOfARotation() {
+    void rotationCausesNoSuspicion() {
         MemoryCluster cluster = formed(20, 6);
         cluster.nodes().forEach(node -> node.events().clear());
         for (int i = 2; i < 6; i++) {
@@ -156,7 +156,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void aNodeThatFindsNobodyByGossipReceivesTheSecretInTheRecoveryExchange() {
+    void recoveryExchangeDeliversTheNewSecret() {
         MemoryCluster cluster = formed(3, 8);
         MemoryNode lone = cluster.nodes().get(2);
         lone.crash();
@@ -171,7 +171,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void aRestartOfAllInTheMiddleOfARotationFinishesIt() {
+    void rotationCompletesAfterAClusterRestart() {
         for (int delay = 0; delay < 12; delay++) {
             MemoryCluster cluster = formed(8, 30 + delay);
             cluster.nodes().getFirst().rotate();
@@ -185,7 +185,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void ofTwoRotationsInTwoHalvesOneWinsAfterTheyMeet() {
+    void partitionedRotationsConvergeOnOneSecret() {
         MemoryCluster cluster = formed(20, 9);
         Set<MemoryNode> left = partition(cluster);
         cluster.nodes().get(1).rotate();
@@ -199,7 +199,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void anEvictedNodeIsOutAndTheRestGoOnWithANewSecret() {
+    void evictionRemovesTheNodeAndRotatesTheSecret() {
         MemoryCluster cluster = formed(12, 10);
         MemoryNode out = cluster.nodes().get(5);
         cluster.nodes().get(1).evict(out);
@@ -215,7 +215,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void anEvictedNodeCannotReturnWithOldStateAnOldTokenOrANewIdentity() {
+    void evictedNodeCannotRejoinWithOldCredentials() {
         MemoryCluster cluster = formed(5, 11);
         MemoryNode out = cluster.nodes().get(4);
         cluster.nodes().getFirst().evict(out);
@@ -233,7 +233,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void aMemberThatWasDownDuringAnEvictionLearnsOfItOnReturn() {
+    void offlineMemberLearnsOfAnEviction() {
         MemoryCluster cluster = formed(8, 12);
         MemoryNode away = cluster.nodes().get(6);
         MemoryNode out = cluster.nodes().get(7);
@@ -250,7 +250,7 @@ final class RotationSimulationTest {
     /// The evicted node meets a member that was down, alone, and rotates three times for it. Then
     /// the others appear.
     @Test
-    void aMemberMisledByAnEvictedNodeReturnsWithItsOlderSecret() {
+    void misledMemberRejoinsWithItsOlderSecret() {
         MemoryCluster cluster = formed(8, 13);
         MemoryNode away = cluster.nodes().get(6);
         MemoryNode out = cluster.nodes().get(7);
@@ -275,7 +275,7 @@ final class RotationSimulationTest {
     /// As above, but with a forged identity as well. That identity stays with the member that was
     /// down for a minute at most, and no other member ever adds it.
     @Test
-    void anInventedIdentityCannotEnterThroughAMemberThatWasDown() {
+    void forgedIdentityCannotEnterThroughAStaleMember() {
         MemoryCluster cluster = formed(8, 14);
         MemoryNode away = cluster.nodes().get(6);
         MemoryNode out = cluster.nodes().get(7);
@@ -305,7 +305,7 @@ final class RotationSimulationTest {
     /// The others do not accept a rotation by an unknown identity, whatever its number. Otherwise
     /// any holder of a leaked token could give them a secret of its choice.
     @Test
-    void aRotationByAStrangerWithALeakedTokenReachesNobodyElse() {
+    void rotationWithALeakedTokenDoesNotSpread() {
         MemoryCluster cluster = formed(6, 15);
         MemoryNode away = cluster.nodes().get(5);
         away.crash();
@@ -331,7 +331,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void aNewcomerLearnsTheEvictions() {
+    void joiningNodeLearnsTheEvictions() {
         MemoryCluster cluster = formed(5, 16);
         MemoryNode out = cluster.nodes().get(4);
         cluster.nodes().getFirst().evict(out);
@@ -350,7 +350,7 @@ final class RotationSimulationTest {
     }
 
     @Test
-    void evictionsInTwoHalvesAddUpAndEndInASecretThatNeitherKnows() {
+    void partitionedEvictionsMergeUnderANewSecret() {
         MemoryCluster cluster = formed(12, 17);
         MemoryNode one = cluster.nodes().get(11);
         MemoryNode other = cluster.nodes().get(2);
@@ -374,7 +374,7 @@ final class RotationSimulationTest {
     /// Nothing shows which side is right, and an evicted node must not come back: an operator must
     /// decide.
     @Test
-    void twoHalvesThatEvictEachOthersEvictorStayApartAndSaySo() {
+    void mutualEvictionsKeepTheSplitAndReportIt() {
         MemoryCluster cluster = formed(8, 18);
         MemoryNode one = cluster.nodes().get(1);
         MemoryNode other = cluster.nodes().get(6);
@@ -395,7 +395,7 @@ final class RotationSimulationTest {
 
     /// It answers at a member's address, with a token that leaked.
     @Test
-    void aMemberTakesNoSecretFromANodeThatItDoesNotKnow() {
+    void secretFromAnUnknownNodeIsRejected() {
         MemoryCluster cluster = formed(4, 27);
         MemoryNode member = cluster.nodes().get(1);
         MemoryNode outsider = cluster.boot();
@@ -434,7 +434,7 @@ final class RotationSimulationTest {
 
     /// One side of a partition evicts a node, and the other side evicts the evictor.
     @Test
-    void anEvictedNodeStaysOutWhenTheOtherHalfEvictsItsEvictor() {
+    void evictionHoldsWhenTheOtherSideEvictsItsAuthor() {
         MemoryCluster cluster = formed(8, 24);
         MemoryNode evictor = cluster.nodes().getFirst();
         MemoryNode out = cluster.nodes().get(7);
@@ -453,7 +453,7 @@ final class RotationSimulationTest {
 
     /// The node cannot know whether the evictor is a member: it joined meanwhile.
     @Test
-    void aNodeCutOffWhileANewcomerEvictedReportsThatItIsApart() {
+    void evictionByAnUnknownMemberIsReportedAsASplit() {
         MemoryCluster cluster = formed(6, 26);
         MemoryNode lone = cluster.nodes().get(5);
         cluster.connect((a, b) -> (a == lone) == (b == lone));

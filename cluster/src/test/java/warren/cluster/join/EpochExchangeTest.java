@@ -37,7 +37,7 @@ final class EpochExchangeTest {
     }
 
     @Test
-    void anotherNodeOrClusterAtTheMembersAddressProvesNothing() {
+    void wrongNodeOrClusterFailsAuthentication() {
         assertProvesNothing(B, responder(OTHER, Nodes.CLUSTER));
         assertProvesNothing(B, responder(A, ClusterId.of(new byte[] {9, 9, 9, 9, 9})));
     }
@@ -55,7 +55,7 @@ final class EpochExchangeTest {
     }
 
     @Test
-    void aResponderWithoutTheExchangeProvesNothing() {
+    void responderWithoutTheExchangeYieldsNoEpoch() {
         assertProvesNothing(B, new RedemptionFixture(Redemption.Denied.USED).responder);
     }
 

@@ -58,7 +58,7 @@ final class JoinHandshakeTest {
     }
 
     @Test
-    void anotherKeyOrPrologueDoesNotReadTheFirstMessage() {
+    void wrongKeyOrPrologueFailsTheFirstMessage() {
         byte[] other = KEY.clone();
         other[31] ^= 1;
         try (JoinHandshake wrongKey = new JoinHandshake(PROLOGUE);

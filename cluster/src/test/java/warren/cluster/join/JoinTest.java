@@ -55,7 +55,7 @@ final class JoinTest {
     }
 
     @Test
-    void aNewcomerIsInstalledBeforeItIsAnsweredAndReceivesEveryRecord() {
+    void joiningNodeIsInstalledAndReceivesAllRecords() {
         for (int i = 10; i < 90; i++) { // more than one chunk
             known.add(KnownNode.unheard(Nodes.record(Nodes.identity(i), "n" + i, i)));
         }
@@ -71,7 +71,7 @@ final class JoinTest {
 
     /// Two sites may use the same private addresses.
     @Test
-    void aNodeThatMeetsItselfLearnsNothingFromThat() {
+    void connectionToSelfIsClosed() {
         epochs = List.of(new Epoch(Nodes.secret(2), null), new Epoch(SECRET, null));
         NodeRecord own = known.getFirst().record();
         JoinInitiator self = new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, member, own, random);
@@ -79,7 +79,7 @@ final class JoinTest {
     }
 
     @Test
-    void aSlowReaderHoldsOneMessageAndNotTheWholeAnswer() {
+    void responseIsBuiltOneMessageAtATime() {
         for (int i = 10; i < 310; i++) { // several chunks
             known.add(KnownNode.unheard(Nodes.record(Nodes.identity(i), "n" + i, i)));
         }
@@ -126,7 +126,7 @@ final class JoinTest {
     }
 
     @Test
-    void anOlderSecretAdmitsOnlyKnownNodesAndGivesThemTheNewest() {
+    void olderSecretAdmitsOnlyKnownNodes() {
         ClusterSecret older = Nodes.secret(8);
         byte[] fresh = Nodes.secret(9).toBytes();
         ClusterSecret second = new ClusterSecret(2, fresh);
@@ -145,7 +145,7 @@ final class JoinTest {
     }
 
     @Test
-    void allEvictionsAreSentHoweverManyThereAre() {
+    void evictionsSpanSeveralMessages() {
         for (int i = 0; i < 200; i++) { // more than one chunk
             evictions.add(Eviction.sign(new NodeId(1, i), "x" + i, member, Nodes.CLUSTER));
         }
@@ -172,7 +172,7 @@ final class JoinTest {
 
     /// Otherwise an evicted node could pass on secrets in a member's name.
     @Test
-    void aLineOfSecretsThatItsAuthorsDidNotSignIsRefused() {
+    void secretChainWithBadSignatureIsRefused() {
         isMember = true;
         ClusterSecret second = new ClusterSecret(2, Nodes.secret(9).toBytes());
         Rotation elsewhere = Rotation.sign(second, SECRET, List.of(), member, new ClusterId(9));
@@ -204,7 +204,7 @@ final class JoinTest {
     }
 
     @Test
-    void aBitFlippedAnywhereOnTheWayEndsTheJoin() {
+    void anyFlippedBitFailsTheJoin() {
         for (int frame = 0; frame < 6; frame++) {
             for (int bit = 0; bit < 64 * 8; bit += 57) {
                 Flip flip = new Flip(frame, bit);
@@ -255,7 +255,7 @@ final class JoinTest {
     }
 
     @Test
-    void aNodeKnownWithANewerRecordIsToldWhichNumberToExceed() {
+    void staleRecordIsDeniedWithTheSequenceToExceed() {
         known.add(KnownNode.unheard(Nodes.record(joiner, "new", 41)));
         JoinStep.Failed failed =
                 assertInstanceOf(
@@ -274,7 +274,7 @@ final class JoinTest {
     }
 
     @Test
-    void anotherNodesRecordProvesNothing() {
+    void stolenRecordFailsTheProof() {
         NodeRecord stolen = Nodes.record(Nodes.identity(5), "victim", 8);
         JoinInitiator thief =
                 new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, joiner, stolen, random);
@@ -283,7 +283,7 @@ final class JoinTest {
     }
 
     @Test
-    void hostileBytesAreAnsweredWithValuesNeverExceptions() {
+    void hostileBytesNeverThrow() {
         Random hostile = new Random(4);
         for (int i = 0; i < 500; i++) {
             byte[] bytes = new byte[hostile.nextInt(200)];
@@ -306,7 +306,7 @@ final class JoinTest {
     }
 
     @Test
-    void aStreamThatEndsEarlySaysSo() {
+    void earlyCloseIsReported() {
         JoinInitiator initiator = initiator(SECRET);
         initiator.start();
         assertEquals(JoinFailure.CLOSED, failure(initiator.onEnd()));
@@ -323,7 +323,7 @@ final class JoinTest {
     }
 
     @Test
-    void theLimiterStopsOneSourceAndNotTheNext() {
+    void limiterTracksEachSourceSeparately() {
         JoinLimiter limiter = new JoinLimiter();
         IpAddress source = IpAddress.parse("2001:db8::1");
         int heard = 0;
@@ -339,7 +339,7 @@ final class JoinTest {
     }
 
     @Test
-    void strangersDoNotUseUpTheLimitOfProvenNodes() {
+    void hellosDoNotUseUpTheTotalLimit() {
         JoinLimiter limiter = new JoinLimiter();
         for (int i = 0; i < 5000; i++) {
             limiter.hear(IpAddress.parse("10.0." + i / 250 + "." + i % 250), true, 0);

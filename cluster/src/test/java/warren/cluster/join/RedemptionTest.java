@@ -56,7 +56,7 @@ final class RedemptionTest {
     }
 
     @Test
-    void knowingTheKeyIsNotEnoughToPassAsTheIssuer() {
+    void keyHolderCannotImpersonateTheIssuer() {
         IdentityKey realIssuer = Identity.generate(new Random(9)).key();
         Invitation invitation =
                 new Invitation(

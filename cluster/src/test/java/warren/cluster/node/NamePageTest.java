@@ -19,7 +19,7 @@ final class NamePageTest {
     private static final NamedAddress WEB = new NamedAddress("web", IpAddress.parse("10.100.0.3"));
 
     @Test
-    void isReadBackAndGenuineOnlyAsSigned() {
+    void roundTripsAndVerifiesOnlyUnmodified() {
         NamePage page = NamePage.sign(3, 1L << 40, List.of(WEB), NODE, Nodes.CLUSTER);
         NamePage read = NamePage.parse(page.toBytes());
         assertEquals(page.toString(), String.valueOf(read));
@@ -47,13 +47,13 @@ final class NamePageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"web", "a", "my_app-1", "db.main", "0"})
-    void takesWhatContainersAreCalled(String name) {
+    void acceptsContainerNames(String name) {
         assertTrue(NamedAddress.isName(name));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Web", "-a", "a-", "a..b", ".a", "a.", "a b", "a/b", "a:1", "é"})
-    void refusesWhatNobodyCanAskFor(String name) {
+    void refusesInvalidDnsNames(String name) {
         assertFalse(NamedAddress.isName(name));
         byte[] bytes = NamePage.sign(0, 1, List.of(WEB), NODE, Nodes.CLUSTER).toBytes();
         bytes[14] = '/'; // in the name

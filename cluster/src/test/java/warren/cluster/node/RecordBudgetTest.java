@@ -17,14 +17,14 @@ final class RecordBudgetTest {
     private final Identity identity = Nodes.identity(1);
 
     @Test
-    void aFullRecordGivesUpItsVersionAndThenItsCapabilities() {
+    void fullRecordOmitsVersionThenCapabilities() {
         assertEquals(List.of(), omissions(withRoom(40)));
         assertEquals(List.of("version"), omissions(withRoom(4)));
         assertEquals(List.of("capabilities", "version"), omissions(withRoom(0)));
     }
 
     @Test
-    void relaysGoBeforeEndpoints() {
+    void relaysAreTrimmedBeforeEndpoints() {
         NodeContent full = withRoom(0);
         assertEquals(full, RecordBudget.trim(full.withRelays(List.of(identity.id()))));
         assertEquals(

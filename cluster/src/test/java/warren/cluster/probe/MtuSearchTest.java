@@ -53,7 +53,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void aPathAsWideAsItsFirstLinkCostsOnePacketInTwoSeconds() {
+    void fullMtuPathCostsOneProbePerTwoSeconds() {
         pass(Duration.ofMillis(50));
         assertEquals(ETHERNET, search.mtu());
         pass(Duration.ofMinutes(10));
@@ -72,7 +72,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void aShrunkPathIsNoticedWithinFiveSecondsAlsoWhereAnswersAreSlowAndSomeAreLost() {
+    void mtuDecreaseIsFoundInFiveSecondsDespiteDelayAndLoss() {
         delayNanos = TimeUnit.MILLISECONDS.toNanos(150);
         loss = 0.02;
         for (int mtu : List.of(1400, 1340, 1280)) {
@@ -84,7 +84,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void aPathThatGrowsIsNoticedWithinMinutes() {
+    void mtuIncreaseIsFoundWithinMinutes() {
         path = 1400;
         pass(Duration.ofSeconds(5));
         path = ETHERNET;
@@ -93,7 +93,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void aFirstLinkThatChangesIsFollowedAtOnce() {
+    void localMtuChangeAppliesImmediately() {
         pass(Duration.ofSeconds(1));
         path = 9000;
         search.ceiling(9000, nowNanos);
@@ -104,7 +104,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void whereNobodyAnswersNothingIsLearnt() {
+    void silentPeerLeavesTheMtuUnchanged() {
         path = -1;
         pass(Duration.ofMinutes(1));
         assertEquals(0, search.mtu());
@@ -117,7 +117,7 @@ class MtuSearchTest {
     }
 
     @Test
-    void lostPacketsDoNotMakeAPathLookNarrow() {
+    void packetLossDoesNotLowerTheMtu() {
         loss = 0.05;
         int wrong = 0;
         for (int minute = 0; minute < 120; minute++) {

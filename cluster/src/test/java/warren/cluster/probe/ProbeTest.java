@@ -38,7 +38,7 @@ class ProbeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Probe.LENGTH, 1472, 8952, 65_507})
-    void aQuestionArrivesInItsSize(int size) {
+    void requestIsPaddedToItsSize(int size) {
         Probe request = new Probe(size, 1L << 40, null);
         byte[] datagram = request.seal(ab);
         assertEquals(size, datagram.length);
@@ -48,7 +48,7 @@ class ProbeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
-    void anAnswerIsSmallAndSaysWhereTheQuestionCameFrom(String address) {
+    void replyIsSmallAndCarriesTheObservedEndpoint(String address) {
         Probe reply = new Probe(1472, 7, Endpoint.of(IpAddress.parse(address), 51820));
         byte[] datagram = reply.seal(ba);
         assertEquals(Probe.LENGTH, datagram.length);
@@ -56,13 +56,13 @@ class ProbeTest {
     }
 
     @Test
-    void whatComesBackToItsSenderIsNotThePeers() {
+    void reflectedProbeIsRejected() {
         byte[] datagram = new Probe(100, 7, null).seal(ab);
         assertNull(Probe.open(datagram, ab));
     }
 
     @Test
-    void nobodyElseCanMakeOne() {
+    void thirdNodeCannotForgeAProbe() {
         byte[] datagram = new Probe(100, 7, null).seal(key(C, B));
         assertNull(Probe.open(datagram, ba));
         assertNotNull(Probe.open(datagram, key(B, C)));
@@ -81,7 +81,7 @@ class ProbeTest {
     }
 
     @Test
-    void aKeyOfSmallOrderHasNoPartner() {
+    void smallOrderKeyIsRejected() {
         X25519 curve = new X25519();
         assertNull(ProbeKey.derive(A, curve.publicKey(A), new PublicKey(new byte[32])));
     }

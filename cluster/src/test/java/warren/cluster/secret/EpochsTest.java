@@ -69,7 +69,7 @@ final class EpochsTest {
     private final Side first = Side.first();
 
     @Test
-    void aNodeThatIsBehindTakesOverTheNewerLine() {
+    void staleNodeAdoptsTheNewerChain() {
         Side later = first.rotate(A, 7).rotate(B, 8, D);
         assertEquals(Choice.THEIRS, first.choose(later));
         assertEquals(Choice.OURS, later.choose(first));
@@ -77,7 +77,7 @@ final class EpochsTest {
     }
 
     @Test
-    void aLineDrawnByAnEvictedNodeLoses() {
+    void chainFromAnEvictedNodeLoses() {
         Side members = first.rotate(A, 7, D);
         Side misled = first.rotate(D, 8).rotate(C, 9);
         assertEquals(Choice.OURS, members.choose(misled));
@@ -105,14 +105,14 @@ final class EpochsTest {
 
     /// B evicted D, and was evicted later. Both evictions hold.
     @Test
-    void aJoinedLineMayRepeatWhatALaterEvictedNodeDecided() {
+    void mergedChainKeepsEvictionsByALaterEvictedNode() {
         Side members = first.rotate(B, 7, D).rotate(A, 8, B);
         Side joined = first.rotate(C, 9, E).join(C, 10, members);
         assertEquals(Choice.THEIRS, members.choose(joined));
     }
 
     @Test
-    void aNodeThatWasOutBeforeTheLinesPartedIsNotEvictedAgain() {
+    void prePartitionEvictionIsNotRepeated() {
         Side members = first.rotate(A, 7);
         Epochs replay = first.rotate(B, 8, D).chain;
         Choice choice =
@@ -124,13 +124,13 @@ final class EpochsTest {
     }
 
     @Test
-    void aLineDrawnByAStrangerLoses() {
+    void chainFromANonMemberLoses() {
         Side misled = first.rotate(Nodes.identity(99), 8);
         assertEquals(Choice.OURS, first.rotate(A, 7).choose(misled));
     }
 
     @Test
-    void theLineThatEvictsMoreWinsAndTwoThatEvictOthersAreJoined() {
+    void supersetOfEvictionsWinsAndDisjointOnesMerge() {
         Side plain = first.rotate(A, 7);
         Side one = first.rotate(B, 8, D);
         Side other = first.rotate(A, 9, C);
@@ -145,7 +145,7 @@ final class EpochsTest {
 
     /// D is evicted. B was down, met D first, and merged its own eviction of E with that of A by D.
     @Test
-    void aNodeThatPassesOnAnEvictionDoesNotVouchForIt() {
+    void forwardingAnEvictionDoesNotAuthoriseIt() {
         Side members = first.rotate(C, 7, D);
         Side byAnEvicted = first.rotate(D, 8, A);
         Side misled = first.rotate(B, 9, E).join(B, 10, byAnEvicted);
@@ -158,7 +158,7 @@ final class EpochsTest {
     /// B generated a secret during a partition, and it lost to one of D. Then D was evicted. It
     /// returns with the secret of B and a list without itself or the evictor.
     @Test
-    void aSecretThatLostDoesNotUndoAnEviction() {
+    void discardedSecretDoesNotUndoAnEviction() {
         Side members = first.rotate(D, 7).rotate(A, 8, D);
         Side lost = first.rotate(B, 9);
         for (Set<IdentityKey> list :
@@ -173,7 +173,7 @@ final class EpochsTest {
     }
 
     @Test
-    void linesThatEvictEachOthersEvictorStayApart() {
+    void chainsWithMutualEvictionsStayApart() {
         Side one = first.rotate(A, 7, B);
         Side other = first.rotate(B, 8, A);
         assertEquals(Choice.APART, one.choose(other));
@@ -182,7 +182,7 @@ final class EpochsTest {
 
     /// D does not know yet that it is evicted, and merges its chain with that of a third part.
     @Test
-    void theEvictionsInALineThatAnEvictedNodeDrewHoldAll() {
+    void membersEvictionsSurviveARotationByAnEvictedNode() {
         Side members = first.rotate(A, 7, D);
         Side others = first.rotate(B, 8, E).rotate(D, 9);
         assertEquals(Choice.BOTH, members.choose(others));
@@ -191,7 +191,7 @@ final class EpochsTest {
     }
 
     @Test
-    void aSecretThatOnlyLooksLikeOursProvesNothing() {
+    void differentSecretWithTheSameNumberIsRejected() {
         Side ahead = first.rotate(A, 7);
         Rotation real = ahead.chain.newest().rotation();
         ClusterSecret guess = new ClusterSecret(2, Nodes.secret(99).toBytes());
@@ -203,7 +203,7 @@ final class EpochsTest {
     /// Whatever the two sides generated and evicted: one adopts the other's chain exactly if the
     /// other keeps it.
     @Test
-    void bothSidesDecideTheSame() {
+    void bothSidesDecideConsistently() {
         List<Identity> authors = List.of(A, B, C, D);
         Random random = new Random(3);
         for (int i = 0; i < 300; i++) {
@@ -239,7 +239,7 @@ final class EpochsTest {
     }
 
     @Test
-    void aLineIsSoundOnlyIfEachSecretFollowsTheNext() {
+    void chainIsValidOnlyIfLinkedAndSigned() {
         Side three = first.rotate(A, 7).rotate(B, 8, D);
         List<Epoch> held = three.chain.held();
         assertTrue(three.chain.isSound(Nodes.CLUSTER));
@@ -267,7 +267,7 @@ final class EpochsTest {
     }
 
     @Test
-    void secretsStatementsAndEvictionsSurviveTheDisk() {
+    void secretsFileRoundTrips() {
         Epochs chain = first.rotate(A, 7).rotate(B, 8, C, D).chain();
         List<Eviction> some = chain.newest().rotation().evictions();
         assertEquals(2, some.size());
@@ -276,7 +276,7 @@ final class EpochsTest {
     }
 
     @Test
-    void statementsFromStrangersNeverThrow() {
+    void malformedRotationsNeverThrow() {
         Random random = new Random(4);
         byte[] valid = first.rotate(A, 7, C).chain().newest().rotation().toBytes();
         for (int i = 0; i < 5000; i++) {

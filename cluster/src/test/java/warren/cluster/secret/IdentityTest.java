@@ -65,7 +65,7 @@ final class IdentityTest {
 
     /// Computed with Python's hashlib and hmac: nodes of all versions must derive the same.
     @Test
-    void derivationsStayAsTheyAre() {
+    void derivationsMatchKnownAnswers() {
         Identity one = Identity.ofSeed(new byte[32]);
         byte[] ones = new byte[32];
         java.util.Arrays.fill(ones, (byte) 1);
@@ -119,7 +119,7 @@ final class IdentityTest {
     }
 
     @Test
-    void aPairsKeysDoNotFollowFromTheSecretAndPublicKeys() {
+    void pairKeysRequireAPrivateKey() {
         Identity a = Nodes.identity(1);
         Identity b = Nodes.identity(2);
         ClusterSecret secret = Nodes.secret(3);
@@ -154,7 +154,7 @@ final class IdentityTest {
     }
 
     @Test
-    void aNodeAddressNamesItsNode() {
+    void nodeAddressContainsTheNodeId() {
         NodeId id = Nodes.identity(4).id();
         assertEquals(id, NodeId.of(NodeAddress.of(Nodes.CLUSTER, id)));
         assertEquals(id, NodeId.parse(id.toString()));

@@ -82,7 +82,7 @@ class ForwarderTest {
     }
 
     @Test
-    void anIndexMeansNothingToAMemberWhoWasNotToldIt() {
+    void indexIsValidOnlyForItsPeer() {
         connect();
         assertNull(receiver(hostile, Messages.data(A_INDEX, 32)));
         assertNull(receiver(hostile, Messages.data(B_INDEX, 32)));
@@ -93,7 +93,7 @@ class ForwarderTest {
     }
 
     @Test
-    void nobodyTakesOverAnIndexInUse() {
+    void indexInUseCannotBeHijacked() {
         connect();
         assertNull(receiver(hostile, Messages.initiation(b, A_INDEX)));
         assertSame(a, receiver(b, Messages.data(A_INDEX, 32)));
@@ -109,7 +109,7 @@ class ForwarderTest {
     }
 
     @Test
-    void anInitiationForNobodyOrForItsSenderIsDropped() {
+    void initiationForUnknownKeyOrSenderIsDropped() {
         Member stranger = Members.parse(List.of(line(9)), Members.NONE).all.getFirst();
         assertNull(receiver(a, Messages.initiation(stranger, 1)));
         assertNull(receiver(a, Messages.initiation(a, 1)));
@@ -120,7 +120,7 @@ class ForwarderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 4, 7, 8, 31, 147, 149})
-    void whatIsNoMessageOfWireguardIsDropped(int length) {
+    void nonWireguardDatagramIsDropped(int length) {
         connect();
         assertNull(receiver(a, Arrays.copyOf(Messages.initiation(b, 1), length)));
         assertNull(receiver(a, Arrays.copyOf(Messages.response(1, B_INDEX), length)));
@@ -130,7 +130,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aSessionGoesOnAfterARestartAndEndsInTime() {
+    void sessionSurvivesARestartAndExpires() {
         connect();
         forwarder = forwarder(1000);
         assertSame(b, receiver(a, Messages.data(B_INDEX, 32)));
@@ -140,7 +140,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aMemberStruckOffTheListIsNeitherHeardNorSentTo() {
+    void removedMemberCannotSendOrReceive() {
         connect();
         members = Members.parse(List.of(lines.get(0), lines.get(2)), members);
         assertSame(a, members.withEndpoint(32, 0, 0xc000_0201L, 51820));
@@ -160,7 +160,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aPairGetsItsShareAndNoMore() {
+    void pairBandwidthIsLimited() {
         forwarder = forwarder(8); // a million bytes a second
         connect();
         receiver(hostile, Messages.initiation(b, 3));
@@ -174,7 +174,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aFloodOfHandshakesEndsAndHarmsNobodyElse() {
+    void handshakeFloodIsLimitedPerMember() {
         connect();
         int forwarded = 0;
         for (int i = 0; i < 100_000; i++) {
@@ -187,7 +187,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aTableOfAnythingIsSafe() {
+    void arbitraryIndexTableIsSafe() {
         new Random(1).nextBytes((byte[]) table.heapBase().orElseThrow());
         assertNull(receiver(a, Messages.data(B_INDEX, 32)));
         connect();
