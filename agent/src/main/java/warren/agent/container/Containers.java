@@ -331,7 +331,7 @@ public final class Containers {
     /// @return whether any changed, so that [#save] is due
     public boolean setNames(Map<String, ContainerNames> names) {
         boolean changed = false;
-        for (Container container : attached.values()) {
+        for (Container container : all()) {
             ContainerNames next = names.getOrDefault(container.name(), container.names());
             changed |=
                     !next.equals(container.names())
