@@ -100,7 +100,7 @@ final class PeerActivity {
         Instant handshake = state.lastHandshake();
         if (handshake != null) {
             handshakeKey = state.publicKey();
-        } else if (!state.publicKey().equals(handshakeKey)) {
+        } else if (!Objects.equals(state.publicKey(), handshakeKey)) {
             handshake = contact.lastHandshake(); // the device forgets it when the key changes
         }
         Instant initiating = contact.initiatingSince();

@@ -89,7 +89,7 @@ final class Prober implements PathFinder.Outbox {
                 continue;
             }
             if (session == null
-                    || !own.equals(ownKey)
+                    || !Objects.equals(own, ownKey)
                     || !state.publicKey().equals(session.publicKey())) {
                 ProbeKey shared = ProbeKey.derive(key, own, state.publicKey());
                 if (shared == null) {

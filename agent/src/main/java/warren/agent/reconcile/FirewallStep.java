@@ -96,11 +96,8 @@ public final class FirewallStep {
         if (rejection != null) {
             found.add(ProblemCode.RULESET_OUTDATED.of(rejection, "check that `nft` works"));
         }
-        List<String> bridges = new HostNetwork(snapshot).otherBridges();
         try {
-            filter.open(
-                    HostFirewall.rules(
-                            tunnel.interfaceName(), NodeNetwork.CONTAINER_LINKS, bridges));
+            openHostFirewall(new HostNetwork(snapshot));
         } catch (IOException e) {
             found.add(
                     ProblemCode.IPTABLES_FAILED.of(
@@ -114,6 +111,24 @@ public final class FirewallStep {
         if (vxlan.prepare(snapshot, nowNanos, found)) {
             load(map);
         }
+    }
+
+    private void openHostFirewall(HostNetwork underlay) throws IOException {
+        filter.open(
+                HostFirewall.rules(
+                        tunnel.interfaceName(),
+                        NodeNetwork.CONTAINER_LINKS,
+                        underlay.otherBridges()));
+    }
+
+    /// Reloads the rules after a change of containers, or after another program has changed
+    /// nftables, as Docker does for each container that starts.
+    void reload(NetworkMap map, HostNetwork underlay) throws IOException {
+        load(map);
+        if (filter.rejection() != null) {
+            throw new IOException(filter.rejection());
+        }
+        openHostFirewall(underlay);
     }
 
     /// Whether the map differs from the loaded ruleset in more than its containers.

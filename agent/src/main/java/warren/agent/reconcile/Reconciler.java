@@ -34,8 +34,8 @@ import warren.net.DeviceState;
 /// The thread `reconcile`, which applies the [NetworkMap] to the kernel and the tunnel.
 ///
 /// A full pass compares everything. It runs after kernel events and twice a minute, so nothing
-/// depends on an event. A partial pass updates only the tunnel, or only one container, and turns
-/// into a full one if it fails or if the routes or the ruleset would change otherwise.
+/// depends on an event. A partial pass updates only the tunnel, the ruleset or one container,
+/// and turns into a full one if it fails or if other routes or rules must change.
 public final class Reconciler {
     private static final Logger LOG = System.getLogger(Reconciler.class.getName());
 
@@ -202,20 +202,26 @@ public final class Reconciler {
     void attached(Container container) throws IOException {
         containers.publish();
         firewall.load(map.get());
-        pass(_ -> kernel.add(map.get(), container));
+        pass(
+                now -> {
+                    firewall.reload(map.get(), now);
+                    kernel.add(map.get(), container);
+                });
     }
 
     /// Updates the ruleset after containers have lost their links. Called on the loop.
     void detached() {
         containers.publish();
-        pass(_ -> firewall.load(map.get()));
+        pass(now -> firewall.reload(map.get(), now));
     }
 
     private long onTimer(long nowNanos) throws IOException {
         PacketFilter filter = firewall.filter();
+        if (!filter.isRulesetLoaded()) {
+            pass(now -> firewall.reload(map.get(), now));
+        }
         boolean check = schedule.isCheckDue(nowNanos);
         if (schedule.isFullPassDue(nowNanos)
-                || !filter.isRulesetLoaded()
                 || host.tunnel().isReplacing()
                 || (check && !filter.isOpen())) {
             fullPass();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import warren.agent.kernel.Kernel;
@@ -123,7 +124,7 @@ public final class TunnelStep {
                 keySwitch.apply(privateKey, wanted, state, peers, now, nowNanos);
         if (!switched.changed()) {
             return writer.write(privateKey, wanted, state, peers, switched.recreate())
-                    || !privateKey.equals(state.privateKey());
+                    || !Objects.equals(privateKey, state.privateKey());
         }
         DeviceState after = tunnel.state();
         try {
