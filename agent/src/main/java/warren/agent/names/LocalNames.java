@@ -20,14 +20,17 @@ import warren.net.IpAddress;
 
 /// This node's containers, and the names that it publishes for them. Immutable.
 ///
+/// @param encoded the names of each named container, which are reused while it is unchanged
 /// @param unnamedSince when each container that Docker has not named yet was first seen
 /// @param starting those of them that are still worth waiting for
 record LocalNames(
         Map<IpAddress, Container> containers,
+        Map<IpAddress, List<NamedAddress>> encoded,
         Map<String, Long> unnamedSince,
         Set<IpAddress> starting,
         List<NamedAddress> published) {
-    static final LocalNames NONE = new LocalNames(Map.of(), Map.of(), Set.of(), List.of());
+    static final LocalNames NONE =
+            new LocalNames(Map.of(), Map.of(), Map.of(), Set.of(), List.of());
 
     /// After this, a container that Docker never names stops delaying negative responses.
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -39,17 +42,17 @@ record LocalNames(
             @Nullable NamedAddress self,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
+        Map<IpAddress, List<NamedAddress>> named = new HashMap<>();
         Map<String, Long> unnamed = new HashMap<>();
         Set<IpAddress> awaited = new HashSet<>();
         List<NamedAddress> names = new ArrayList<>();
         for (Container container : attached) {
             byAddress.put(container.address(), container);
             if (!container.isUnnamed()) {
-                List<NamedAddress> encoded = NameEncoding.encode(container);
-                names.addAll(encoded);
-                if (self != null
-                        && encoded.size() == 1
-                        && encoded.getFirst().name().equals(self.name())) {
+                List<NamedAddress> own = encode(container);
+                named.put(container.address(), own);
+                names.addAll(own);
+                if (self != null && own.size() == 1 && own.getFirst().name().equals(self.name())) {
                     names.add(new NamedAddress(NameEncoding.NOT_THE_NODE, container.address()));
                 }
                 continue;
@@ -71,9 +74,17 @@ record LocalNames(
         names.sort(Comparator.comparing(NameEncoding::isDispensable));
         return new LocalNames(
                 byAddress,
+                named,
                 unnamed,
                 awaited,
                 names.equals(published) ? published : List.copyOf(names));
+    }
+
+    private List<NamedAddress> encode(Container container) {
+        List<NamedAddress> known = encoded.get(container.address());
+        return known != null && container.equals(containers.get(container.address()))
+                ? known
+                : NameEncoding.encode(container);
     }
 
     Scope scope(OverlayNetwork overlay, List<IpAddress> client) {

@@ -2,7 +2,9 @@
 package warren.agent.reconcile;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
 import warren.agent.container.Container;
@@ -38,6 +40,9 @@ public final class FirewallStep {
     private final Tunnel tunnel;
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
+
+    /// The filters of the last ruleset. Deriving one takes two hashes.
+    private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
 
     // As of the last [#secure].
     private List<String> forwarding = List.of();
@@ -144,7 +149,7 @@ public final class FirewallStep {
                         tunnel.interfaceName(),
                         List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())),
                         NodeAddress.nodes(cluster.id()),
-                        map.local().containers().stream().map(it -> sourceFilter(map, it)).toList(),
+                        sourceFilters(map),
                         forwarding,
                         ports.get(),
                         vxlan.near(),
@@ -170,12 +175,22 @@ public final class FirewallStep {
     }
 
     /// A container with an address conflict may send nothing.
-    private static NftRuleset.SourceFilter sourceFilter(NetworkMap map, Container container) {
-        IpAddress ipv6 = NodeAddress.container(map.cluster().id(), container.address());
-        return new NftRuleset.SourceFilter(
-                container.hostInterface(),
-                map.local().addresses().hasConflict(container)
-                        ? List.of()
-                        : List.of(container.address(), ipv6));
+    private List<NftRuleset.SourceFilter> sourceFilters(NetworkMap map) {
+        var next = new IdentityHashMap<Container, NftRuleset.SourceFilter>();
+        List<NftRuleset.SourceFilter> all = new ArrayList<>();
+        for (Container container : map.local().containers()) {
+            NftRuleset.SourceFilter own = filters.get(container);
+            if (own == null) {
+                IpAddress ipv6 = NodeAddress.container(map.cluster().id(), container.address());
+                own =
+                        new NftRuleset.SourceFilter(
+                                container.hostInterface(), List.of(container.address(), ipv6));
+            }
+            next.put(container, own);
+            boolean conflict = map.local().addresses().hasConflict(container);
+            all.add(conflict ? new NftRuleset.SourceFilter(own.link(), List.of()) : own);
+        }
+        filters = next;
+        return all;
     }
 }
