@@ -128,14 +128,7 @@ public record AgentConfig(
                         default -> withRelay(relayLimit(value));
                     };
             case "serve" -> withServed(value);
-            case "allow-overlap" -> withServices(services.withAllowOverlap(word));
-            case "dns-ipv6" -> withServices(services.withDnsIpv6(word));
-            case "docker-socket" -> withServices(services.withDockerSocket(value));
-            case "metrics" -> withServices(services.withMetrics(word));
-            case "metrics-per-peer" -> withServices(services.withMetricsPerPeer(word));
-            case "key-rotation" -> withServices(services.withKeyRotation(word));
-            case "secret-rotation" -> withServices(services.withSecretRotation(word));
-            default -> throw new IllegalArgumentException(SettingNames.describeUnknown(key));
+            default -> withServices(services.with(key, value));
         };
     }
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.HostPort;
 import warren.control.Durations;
+import warren.control.text.UserText;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -29,19 +30,13 @@ public final class ServiceSettings {
 
     public static final ServiceSettings DEFAULTS =
             new ServiceSettings(
-                    Map.of(
-                            METRICS,
-                            OFF,
-                            METRICS_PER_PEER,
-                            true,
-                            ALLOW_OVERLAP,
-                            false,
-                            DNS_IPV6,
-                            Ipv6Answers.AUTO,
-                            KEY_ROTATION,
-                            Duration.ofDays(30),
-                            SECRET_ROTATION,
-                            OFF));
+                    Map.ofEntries(
+                            Map.entry(METRICS, OFF),
+                            Map.entry(METRICS_PER_PEER, true),
+                            Map.entry(ALLOW_OVERLAP, false),
+                            Map.entry(DNS_IPV6, Ipv6Answers.AUTO),
+                            Map.entry(KEY_ROTATION, Duration.ofDays(30)),
+                            Map.entry(SECRET_ROTATION, OFF)));
 
     private final Map<String, Object> values;
 
@@ -82,13 +77,59 @@ public final class ServiceSettings {
         return Objects.equals(values.get(METRICS_PER_PEER), true);
     }
 
-    ServiceSettings withMetrics(String value) {
-        if (value.equals(OFF)) {
-            return with(METRICS, OFF);
+    private Optional<Duration> interval(String name) {
+        return values.get(name) instanceof Duration value ? Optional.of(value) : Optional.empty();
+    }
+
+    /// @throws IllegalArgumentException if the key is unknown or the value is invalid
+    ServiceSettings with(String key, String value) {
+        Map<String, Object> changed = new TreeMap<>(values);
+        changed.put(key, parse(key, value));
+        return new ServiceSettings(changed);
+    }
+
+    private static Object parse(String key, String value) {
+        String word = UserText.keyword(value);
+        return switch (key) {
+            case ALLOW_OVERLAP, METRICS_PER_PEER -> parseSwitch(word);
+            case DNS_IPV6 -> parseIpv6Answers(word);
+            case DOCKER_SOCKET -> parseSocket(value);
+            case METRICS -> word.equals(OFF) ? OFF : parseEndpoint(word);
+            case KEY_ROTATION, SECRET_ROTATION -> word.equals(OFF) ? OFF : parseInterval(word);
+            default -> throw new IllegalArgumentException(SettingNames.describeUnknown(key));
+        };
+    }
+
+    private static boolean parseSwitch(String value) {
+        return switch (value) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw new IllegalArgumentException("expected on or off");
+        };
+    }
+
+    private static Ipv6Answers parseIpv6Answers(String value) {
+        return switch (value) {
+            case "auto" -> Ipv6Answers.AUTO;
+            case "on" -> Ipv6Answers.ON;
+            case "off" -> Ipv6Answers.OFF;
+            default -> throw new IllegalArgumentException("expected auto, on or off");
+        };
+    }
+
+    private static Path parseSocket(String value) {
+        String path = value.replaceFirst("^unix://", "");
+        if (!path.startsWith("/")) {
+            throw new IllegalArgumentException(
+                    "expected the absolute path of a Unix socket, such as /run/docker.sock");
         }
+        return Path.of(path);
+    }
+
+    private static Endpoint parseEndpoint(String value) {
         try {
             HostPort parsed = HostPort.parse(value, 0);
-            return with(METRICS, Endpoint.of(IpAddress.parse(parsed.host()), parsed.port()));
+            return Endpoint.of(IpAddress.parse(parsed.host()), parsed.port());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "expected an IP address and port, such as 127.0.0.1:9586 or [::]:9586, or off",
@@ -96,60 +137,7 @@ public final class ServiceSettings {
         }
     }
 
-    ServiceSettings withMetricsPerPeer(String value) {
-        return withSwitch(METRICS_PER_PEER, value);
-    }
-
-    ServiceSettings withAllowOverlap(String value) {
-        return withSwitch(ALLOW_OVERLAP, value);
-    }
-
-    private ServiceSettings withSwitch(String name, String value) {
-        return with(
-                name,
-                switch (value) {
-                    case "on" -> true;
-                    case "off" -> false;
-                    default -> throw new IllegalArgumentException("expected on or off");
-                });
-    }
-
-    ServiceSettings withKeyRotation(String value) {
-        return withInterval(KEY_ROTATION, value);
-    }
-
-    ServiceSettings withSecretRotation(String value) {
-        return withInterval(SECRET_ROTATION, value);
-    }
-
-    ServiceSettings withDnsIpv6(String value) {
-        return with(
-                DNS_IPV6,
-                switch (value) {
-                    case "auto" -> Ipv6Answers.AUTO;
-                    case "on" -> Ipv6Answers.ON;
-                    case "off" -> Ipv6Answers.OFF;
-                    default -> throw new IllegalArgumentException("expected auto, on or off");
-                });
-    }
-
-    ServiceSettings withDockerSocket(String value) {
-        String path = value.replaceFirst("^unix://", "");
-        if (!path.startsWith("/")) {
-            throw new IllegalArgumentException(
-                    "expected the absolute path of a Unix socket, such as /run/docker.sock");
-        }
-        return with(DOCKER_SOCKET, Path.of(path));
-    }
-
-    private Optional<Duration> interval(String name) {
-        return values.get(name) instanceof Duration value ? Optional.of(value) : Optional.empty();
-    }
-
-    private ServiceSettings withInterval(String name, String value) {
-        if (value.equals(OFF)) {
-            return with(name, OFF);
-        }
+    private static Duration parseInterval(String value) {
         Duration interval;
         try {
             interval = Durations.parse(value.replaceFirst(" (?=[smhd]$)", ""));
@@ -159,13 +147,7 @@ public final class ServiceSettings {
         if (interval.toMinutes() < 1) {
             throw new IllegalArgumentException("expected at least 1m, or off");
         }
-        return with(name, interval);
-    }
-
-    private ServiceSettings with(String name, Object value) {
-        Map<String, Object> changed = new TreeMap<>(values);
-        changed.put(name, value);
-        return new ServiceSettings(changed);
+        return interval;
     }
 
     @Override

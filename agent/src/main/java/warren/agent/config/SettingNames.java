@@ -4,6 +4,7 @@ package warren.agent.config;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /// Suggests a setting in place of an unknown one.
 final class SettingNames {
@@ -31,13 +32,9 @@ final class SettingNames {
     /// Names the closest setting, and lists all if the key is more than a typing error away.
     static String describeUnknown(String key) {
         String typed = key.substring(0, Math.min(key.length(), MAX_COMPARED));
-        String closest =
-                Collections.min(
-                        ALL,
-                        Comparator.comparingDouble(
-                                name ->
-                                        (double) distance(typed, name)
-                                                / Math.max(typed.length(), name.length())));
+        ToDoubleFunction<String> editsPerCharacter =
+                name -> (double) distance(typed, name) / Math.max(typed.length(), name.length());
+        String closest = Collections.min(ALL, Comparator.comparingDouble(editsPerCharacter));
         String message = "unknown setting; the closest is " + closest;
         return distance(typed, closest) <= 2
                 ? message
