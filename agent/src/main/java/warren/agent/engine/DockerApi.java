@@ -38,13 +38,22 @@ interface DockerApi {
     /// @return with those parts of Docker's answer that [DockerFields] names
     Response ask(String method, String path, String body) throws IOException;
 
-    /// The networks that a driver has made here.
-    default List<JsonNode> networks(String driver) throws IOException {
-        Response all = ask("GET", "/networks", "");
+    default Response get(String path) throws IOException {
+        return ask("GET", path, "");
+    }
+
+    /// @param what the plural of the listed objects, for the error message
+    default JsonNode list(String path, String what) throws IOException {
+        Response all = get(path);
         if (!all.isDone()) {
-            throw new IOException("cannot list Docker's networks: " + all.message());
+            throw new IOException("cannot list Docker's " + what + ": " + all.message());
         }
-        return all.body()
+        return all.body();
+    }
+
+    /// The networks that use a driver.
+    default List<JsonNode> networks(String driver) throws IOException {
+        return list("/networks", "networks")
                 .valueStream()
                 .filter(network -> network.path("Driver").stringValue("").equals(driver))
                 .toList();

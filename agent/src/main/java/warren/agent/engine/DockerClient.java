@@ -3,6 +3,7 @@ package warren.agent.engine;
 
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,12 +97,8 @@ final class DockerClient implements DockerApi {
             }
             http.clearTimeout();
             // Given bytes, the parser would block here to detect their encoding.
-            return new EventStream(
-                    http,
-                    JsonMapper.shared()
-                            .createParser(
-                                    new InputStreamReader(
-                                            response.body(), StandardCharsets.UTF_8)));
+            Reader text = new InputStreamReader(response.body(), StandardCharsets.UTF_8);
+            return new EventStream(http, JsonMapper.shared().createParser(text));
         } catch (IOException e) {
             http.close();
             throw failure("GET /events", e);

@@ -59,14 +59,11 @@ public final class DockerEngine implements AutoCloseable {
     /// Held while the driver is enabled, disabled or stopped.
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Guarded by `lock`.
-    private @Nullable JsonServer server;
+    /// @param loop runs the watch
+    private record Driver(JsonServer server, DockerWatch watch, Loop loop) {}
 
-    /// @param loop owns the watch
-    private record Watching(DockerWatch watch, Loop loop) {}
-
-    /// Replaced under the lock.
-    private volatile @Nullable Watching watching;
+    /// Null unless the driver is being served. Replaced under the lock.
+    private volatile @Nullable Driver driver;
 
     /// @param apiSocket the `docker-socket` setting
     public DockerEngine(
@@ -82,12 +79,8 @@ public final class DockerEngine implements AutoCloseable {
         this.attachments = attachments;
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
         this.networks = new DockerNetworks(docker, cluster, replica);
-        this.plugin =
-                new DockerPlugin(
-                        attachments,
-                        cluster,
-                        new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT),
-                        background);
+        LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
+        this.plugin = new DockerPlugin(attachments, cluster, leases, background);
     }
 
     /// Serves Docker where a user had enabled that.
@@ -127,33 +120,32 @@ public final class DockerEngine implements AutoCloseable {
     }
 
     /// Reconciles the networks before it returns, if Docker is enabled.
-    public void reconcileNow() throws IOException {
+    void reconcileNow() throws IOException {
         locked(
                 () -> {
-                    if (server != null) {
+                    if (driver != null) {
                         networks.reconcile();
                     }
                 });
     }
 
     /// Empty unless Docker is enabled.
-    public List<LocalNetwork> localNetworks() throws IOException {
-        return watching == null ? List.of() : networks.list();
+    List<LocalNetwork> localNetworks() throws IOException {
+        return driver == null ? List.of() : networks.list();
     }
 
     /// By network name. Empty unless Docker is enabled.
-    public Map<String, Finding> networkProblems() {
-        return watching == null ? Map.of() : networks.problems();
+    Map<String, Finding> networkProblems() {
+        return driver == null ? Map.of() : networks.problems();
     }
 
     public List<Finding> problems() {
-        Watching now = watching;
-        return now != null && now.watch.isDockerStopped()
-                ? List.of(
-                        ProblemCode.DOCKER_DOWN.of(
-                                "Docker is enabled on this node, but is not running",
-                                "start Docker"))
-                : List.of();
+        Driver now = driver;
+        if (now == null || !now.watch.isDockerStopped()) {
+            return List.of();
+        }
+        String problem = "Docker is enabled on this node, but is not running";
+        return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
     }
 
     /// Without its marker the Docker driver is not served. Docker's containers stay connected, but
@@ -164,23 +156,20 @@ public final class DockerEngine implements AutoCloseable {
         if (attached.stream().noneMatch(it -> it.namespace() == null) || Files.exists(marker)) {
             return List.of();
         }
-        return List.of(
-                ProblemCode.STATE_MISSING
-                        .of(
-                                "Docker containers are attached, but " + marker + " is missing",
-                                "enable Docker again")
-                        .withCommand("warren docker enable"));
+        String problem = "Docker containers are attached, but " + marker + " is missing";
+        Finding missing = ProblemCode.STATE_MISSING.of(problem, "enable Docker again");
+        return List.of(missing.withCommand("warren docker enable"));
     }
 
     private void notifyWatch(Consumer<DockerWatch> message) {
-        Watching now = watching;
+        Driver now = driver;
         if (now != null) {
             message.accept(now.watch);
         }
     }
 
     private void wakeLoop() {
-        Watching now = watching;
+        Driver now = driver;
         if (now != null) {
             now.loop.offer(() -> now.loop.dueBy(host.nanoTime()));
         }
@@ -192,7 +181,7 @@ public final class DockerEngine implements AutoCloseable {
             return false;
         }
         try {
-            if (server != null && files.isDockerEnabled()) {
+            if (driver != null && files.isDockerEnabled()) {
                 networks.reconcileOrFail();
             }
             return true;
@@ -254,7 +243,7 @@ public final class DockerEngine implements AutoCloseable {
     }
 
     private void serve() throws IOException {
-        if (server == null) {
+        if (driver == null) {
             DockerWatch watch =
                     new DockerWatch(
                             docker,
@@ -265,9 +254,9 @@ public final class DockerEngine implements AutoCloseable {
             Files.createDirectories(SOCKET_DIRECTORY);
             Files.setPosixFilePermissions(
                     SOCKET_DIRECTORY, PosixFilePermissions.fromString("rwx------"));
-            server = JsonServer.start(SOCKET, routing -> routing.any(this::answer));
+            JsonServer server = JsonServer.start(SOCKET, routing -> routing.any(this::answer));
             Loop loop = host.loop("docker", watch);
-            watching = new Watching(watch, loop);
+            driver = new Driver(server, watch, loop);
             loop.start();
         }
         if (isHeldBySystemd()) {
@@ -286,19 +275,17 @@ public final class DockerEngine implements AutoCloseable {
     }
 
     private void stop() throws IOException {
-        JsonServer serving = server;
-        Watching now = watching;
-        if (serving == null || now == null) {
+        Driver now = driver;
+        if (now == null) {
             return;
         }
         if (!isHeldBySystemd()) {
             Files.deleteIfExists(PLUGIN);
         }
-        serving.close();
-        server = null;
+        now.server.close();
+        driver = null;
         now.watch.close();
         now.loop.stop(Duration.ofSeconds(1));
-        watching = null;
         Files.deleteIfExists(SOCKET);
         Files.deleteIfExists(SOCKET_DIRECTORY);
     }

@@ -107,7 +107,7 @@ final class DockerInventory {
 
     private DockerApi.@Nullable Response fetch(String id) {
         try {
-            DockerApi.Response answer = docker.ask("GET", "/containers/" + id + "/json", "");
+            DockerApi.Response answer = docker.get("/containers/" + id + "/json");
             if (!answer.isDone() && answer.status() != 404) {
                 throw new IOException(answer.message());
             }

@@ -103,7 +103,7 @@ final class DockerNetworks {
 
     /// What Docker says of the network; not done where there is none.
     private DockerApi.Response network() throws IOException {
-        DockerApi.Response answer = docker.ask("GET", NETWORK, "");
+        DockerApi.Response answer = docker.get(NETWORK);
         if (!answer.isDone() && answer.status() != 404) {
             throw new IOException("cannot inspect the Docker network: " + answer.message());
         }
@@ -134,7 +134,7 @@ final class DockerNetworks {
     }
 
     private void requireUnused(String network) throws IOException {
-        JsonNode all = docker.ask("GET", "/networks/" + network, "").body();
+        JsonNode all = docker.get("/networks/" + network).body();
         List<String> users =
                 all.path("Containers")
                         .valueStream()

@@ -158,9 +158,8 @@ final class DockerPlugin {
         // Which endpoint it is for comes with the next call.
         String key = key(UUID.randomUUID().toString().replace("-", ""));
         JsonNode options = request.path("Options");
-        if (options.path("RequestAddressType")
-                .stringValue("")
-                .equals("com.docker.network.gateway")) {
+        String type = options.path("RequestAddressType").stringValue("");
+        if (type.equals("com.docker.network.gateway")) {
             throw new IllegalArgumentException(
                     "--gateway is not supported: Warren uses a link-local gateway on each node");
         }
@@ -240,11 +239,9 @@ final class DockerPlugin {
 
     /// Docker applies an endpoint's sysctls in order, before it adds the routes.
     private static boolean disablesIpv6(JsonNode options) {
+        String sysctls = options.path("com.docker.network.endpoint.sysctls").stringValue("");
         boolean disabled = false;
-        for (String sysctl :
-                options.path("com.docker.network.endpoint.sysctls")
-                        .stringValue("")
-                        .split(",", -1)) {
+        for (String sysctl : sysctls.split(",", -1)) {
             if (sysctl.matches("net[.]ipv6[.]conf[.][^.]+[.]disable_ipv6=.*")) {
                 disabled = !sysctl.matches(".*= *0+ *");
             }
@@ -273,29 +270,23 @@ final class DockerPlugin {
         List<IpPrefix> ipv6 =
                 ipv4.stream().map(it -> NodeAddress.container(cluster.id(), it)).toList();
         complete(container, network, publishedPorts(request.path("Options")));
+        String routes = routes(gateways.getFirst(), ipv4);
+        if (!ipv4Only.contains(endpoint(request))) {
+            routes += "," + routes(gateways.getLast(), ipv6);
+        }
         return """
-        {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s%s]}"""
-                .formatted(
-                        container.interfaceName(),
-                        routes(gateways.getFirst(), ipv4),
-                        ipv4Only.contains(endpoint(request))
-                                ? ""
-                                : "," + routes(gateways.getLast(), ipv6));
+        {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s]}"""
+                .formatted(container.interfaceName(), routes);
     }
 
     private void complete(
             Container container, ContainerNetwork network, Set<PublishedPortRules.Port> ports) {
         IpAddress address = container.address();
-        DockerSandbox sandbox =
-                new DockerSandbox(
-                        container,
-                        NodeAddress.container(cluster.id(), address),
-                        network.prefixes(cluster.id()),
-                        ownPrefixes(network),
-                        ports.isEmpty()
-                                ? null
-                                : new PublishedPortRules(
-                                        address, cluster.network().prefix(), ports));
+        IpAddress ipv6 = NodeAddress.container(cluster.id(), address);
+        List<IpPrefix> subnets = network.prefixes(cluster.id());
+        IpPrefix overlay = cluster.network().prefix();
+        var rules = ports.isEmpty() ? null : new PublishedPortRules(address, overlay, ports);
+        var sandbox = new DockerSandbox(container, ipv6, subnets, ownPrefixes(network), rules);
         if (sandbox.advance() || starting.putIfAbsent(container.name(), sandbox) != null) {
             return;
         }

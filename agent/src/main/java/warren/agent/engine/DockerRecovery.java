@@ -87,7 +87,7 @@ final class DockerRecovery {
         String path = "/containers/" + container.path("Id").stringValue("");
         String name = container.at("/Names/0").stringValue("");
         try {
-            if (!isGivenUp(docker.ask("GET", path + "/json", "").body(), networks)) {
+            if (!isGivenUp(docker.get(path + "/json").body(), networks)) {
                 return;
             }
             DockerApi.Response started = docker.ask("POST", path + "/start", "");

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 import warren.agent.container.ContainerNames;
 import warren.agent.host.Loop;
 import warren.agent.reconcile.Attachments;
@@ -138,13 +139,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     private void resync(long nowNanos) throws IOException {
-        DockerApi.Response listed = docker.ask("GET", "/containers/json?all=true", "");
-        if (!listed.isDone()) {
-            throw new IOException("cannot list Docker's containers: " + listed.message());
-        }
+        JsonNode listed = docker.list("/containers/json?all=true", "containers");
         inventory.resync(
-                listed.body()
-                        .valueStream()
+                listed.valueStream()
                         .filter(it -> !DockerContainer.parse(it).endpoints().isEmpty())
                         .map(it -> it.path("Id").stringValue(""))
                         .collect(Collectors.toSet()));
@@ -152,7 +149,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         resyncNanos = nowNanos;
         consistentNanos = nowNanos;
         networksDue = true;
-        recovery.run(listed.body(), nowNanos);
+        recovery.run(listed, nowNanos);
     }
 
     private void reconcileNetworks() {

@@ -98,7 +98,7 @@ final class LeaseMatcher {
 
     private State inspect(String container) {
         try {
-            JsonNode body = docker.ask("GET", "/containers/" + container + "/json", "").body();
+            JsonNode body = docker.get("/containers/" + container + "/json").body();
             return body.at("/State/Status").stringValue("").equals("running")
                     ? State.RUNNING
                     : State.STOPPED;

@@ -9,7 +9,7 @@ import warren.cluster.node.OverlayNetwork;
 ///
 /// @param subnet the number of its isolated subnet; 0 if it is not an isolated Warren network
 /// @param managed whether the agent created it for a named network
-public record LocalNetwork(String id, String name, int subnet, boolean internal, boolean managed) {
+record LocalNetwork(String id, String name, int subnet, boolean internal, boolean managed) {
     /// The Docker label of managed networks.
     static final String LABEL = "warren.managed";
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.problem.ProblemCode;
@@ -34,11 +35,8 @@ final class NamedDockerNetworks {
 
     /// The networks of all drivers.
     List<LocalNetwork> list() throws IOException {
-        DockerApi.Response all = docker.ask("GET", "/networks", "");
-        if (!all.isDone()) {
-            throw new IOException("cannot list Docker's networks: " + all.message());
-        }
-        return all.body().valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
+        JsonNode all = docker.list("/networks", "networks");
+        return all.valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
     }
 
     /// A problem with one network does not hold up the others.
@@ -109,13 +107,11 @@ final class NamedDockerNetworks {
         ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
         ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
         DockerApi.Response created = docker.ask("POST", "/networks/create", request.toString());
-        return created.isDone()
-                ? null
-                : ProblemCode.DOCKER_NETWORK_FAILED.of(
-                        "cannot create the Docker network "
-                                + network.name()
-                                + ": "
-                                + created.message(),
-                        "the agent retries once that is corrected");
+        if (created.isDone()) {
+            return null;
+        }
+        return ProblemCode.DOCKER_NETWORK_FAILED.of(
+                "cannot create the Docker network " + network.name() + ": " + created.message(),
+                "the agent retries once that is corrected");
     }
 }

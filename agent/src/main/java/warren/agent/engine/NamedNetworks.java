@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,8 @@ import warren.control.NetworkRequest;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
 
-/// Carries out `warren network`. Thread-safe.
+/// Implements `warren network`. Thread-safe. Changes are serialized, so that two requests do not
+/// pick the same subnet.
 public final class NamedNetworks implements NetworkApi {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -39,9 +39,6 @@ public final class NamedNetworks implements NetworkApi {
     private final NetworkReplica replica;
     private final DockerEngine docker;
     private final Supplier<List<Container>> attached;
-
-    /// Held during a change, so that two requests do not pick the same subnet.
-    private final ReentrantLock lock = new ReentrantLock();
 
     public NamedNetworks(
             Host host,
@@ -63,35 +60,29 @@ public final class NamedNetworks implements NetworkApi {
     }
 
     @Override
-    public NetworkReport create(NetworkRequest request) throws IOException {
+    public synchronized NetworkReport create(NetworkRequest request) throws IOException {
         String name = validName(request);
-        lock.lock();
-        try {
-            SubnetUsage usage = usage();
-            int requested = usage.requested(request);
-            if (!(usage.table().get(name) instanceof Definition existing)) {
-                refuseOtherCase(name);
-                replica.define(name, usage.choose(request), request.internal());
-            } else if (existing.internal() != request.internal()
-                    || (requested != 0 && requested != existing.subnet())) {
-                throw refusal(
-                        "network " + name + " exists with other options",
-                        "it has --subnet "
-                                + existing.prefix(overlay)
-                                + (existing.internal() ? " --internal" : "")
-                                + "; use the same options, or remove it first");
-            }
-            docker.reconcileNow();
-            NetworkReport.Network created = describe(find(name));
-            String problem = created.problem();
-            if (problem != null) {
-                throw refusal(
-                        "network " + name + " is defined, but not usable on this node", problem);
-            }
-            return report(List.of(created));
-        } finally {
-            lock.unlock();
+        SubnetUsage usage = usage();
+        int requested = usage.requested(request);
+        if (!(usage.table().get(name) instanceof Definition existing)) {
+            refuseOtherCase(name);
+            replica.define(name, usage.choose(request), request.internal());
+        } else if (existing.internal() != request.internal()
+                || (requested != 0 && requested != existing.subnet())) {
+            throw refusal(
+                    "network " + name + " exists with other options",
+                    "it has --subnet "
+                            + existing.prefix(overlay)
+                            + (existing.internal() ? " --internal" : "")
+                            + "; use the same options, or remove it first");
         }
+        docker.reconcileNow();
+        NetworkReport.Network created = describe(find(name));
+        String problem = created.problem();
+        if (problem != null) {
+            throw refusal("network " + name + " is defined, but not usable on this node", problem);
+        }
+        return report(List.of(created));
     }
 
     /// DNS ignores case, so `NAME.NETWORK` would be ambiguous.
@@ -106,25 +97,20 @@ public final class NamedNetworks implements NetworkApi {
     }
 
     @Override
-    public NetworkReport remove(NetworkRequest request) throws IOException {
+    public synchronized NetworkReport remove(NetworkRequest request) throws IOException {
         String name = validName(request);
-        lock.lock();
-        try {
-            SubnetUsage usage = usage();
-            Definition network = find(name);
-            List<String> users = usage.nodesWithContainers(network.subnet());
-            // After a conflict, the containers on the subnet may belong to the other network.
-            if (!users.isEmpty() && usage.table().conflict(network) == null) {
-                throw refusal(
-                        "network " + name + " has containers on " + String.join(", ", users),
-                        "stop or disconnect them; if a node is gone for good, run `warren forget NODE`");
-            }
-            replica.remove(name);
-            docker.reconcileNow();
-            return report(List.of(describe(network, docker.networkProblems().get(name))));
-        } finally {
-            lock.unlock();
+        SubnetUsage usage = usage();
+        Definition network = find(name);
+        List<String> users = usage.nodesWithContainers(network.subnet());
+        // After a conflict, the containers on the subnet may belong to the other network.
+        if (!users.isEmpty() && usage.table().conflict(network) == null) {
+            throw refusal(
+                    "network " + name + " has containers on " + String.join(", ", users),
+                    "stop or disconnect them; if a node is gone for good, run `warren forget NODE`");
         }
+        replica.remove(name);
+        docker.reconcileNow();
+        return report(List.of(describe(network, docker.networkProblems().get(name))));
     }
 
     /// For `status`.
