@@ -23,33 +23,23 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
     }
 
     static AcceptRule inbound(int port) {
-        var match =
-                new Match(
-                        "inet",
-                        "udp dport " + port,
-                        "-p udp --dport " + port,
-                        "allow " + port + "/udp");
+        Match match = udp("dport", port, "allow " + port + "/udp");
         return new AcceptRule("input", List.of(match), "--add-port=" + port + "/udp");
     }
 
     static AcceptRule outboundFrom(int port) {
-        var match =
-                new Match(
-                        "inet",
-                        "udp sport " + port,
-                        "-p udp --sport " + port,
-                        "allow out proto udp from any port " + port);
+        Match match = udp("sport", port, "allow out proto udp from any port " + port);
         return new AcceptRule("output", List.of(match), null);
     }
 
     static AcceptRule outboundTo(int port) {
-        var match =
-                new Match(
-                        "inet",
-                        "udp dport " + port,
-                        "-p udp --dport " + port,
-                        "allow out " + port + "/udp");
+        Match match = udp("dport", port, "allow out " + port + "/udp");
         return new AcceptRule("output", List.of(match), null);
+    }
+
+    private static Match udp(String field, int port, String ufw) {
+        return new Match(
+                "inet", "udp " + field + " " + port, "-p udp --" + field + " " + port, ufw);
     }
 
     /// Not only gossip: agents also fetch the secret and send probes through the tunnel.
@@ -62,18 +52,10 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
         List<Match> matches = new ArrayList<>();
         for (IpPrefix prefix : prefixes) {
             String family = prefix.address().isV4() ? "ip" : "ip6";
-            matches.add(
-                    new Match(
-                            family,
-                            family + " saddr " + prefix,
-                            "-s " + prefix,
-                            "route allow from " + prefix));
-            matches.add(
-                    new Match(
-                            family,
-                            family + " daddr " + prefix,
-                            "-d " + prefix,
-                            "route allow to " + prefix));
+            String from = family + " saddr " + prefix;
+            String to = family + " daddr " + prefix;
+            matches.add(new Match(family, from, "-s " + prefix, "route allow from " + prefix));
+            matches.add(new Match(family, to, "-d " + prefix, "route allow to " + prefix));
         }
         return new AcceptRule("forward", matches, trusted(prefixes));
     }
@@ -94,12 +76,8 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
 
     static AcceptRule neighbourDiscovery() {
         String links = NodeNetwork.CONTAINER_LINKS;
-        var match =
-                new Match(
-                        "ip6",
-                        "iifname \"" + links + "*\" meta l4proto 58",
-                        "-i " + links + "+ -p 58",
-                        null);
+        String nft = "iifname \"" + links + "*\" meta l4proto 58";
+        var match = new Match("ip6", nft, "-i " + links + "+ -p 58", null);
         return new AcceptRule("input", List.of(match), "--add-protocol=ipv6-icmp");
     }
 

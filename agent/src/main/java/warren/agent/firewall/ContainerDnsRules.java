@@ -115,13 +115,11 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     /// Also covers the servers of earlier rules: a container keeps its `resolv.conf` when a VPN or
     /// DHCP changes the host's.
     public ContainerDnsRules keeping(@Nullable ContainerDnsRules earlier) {
-        return earlier == null
-                ? this
-                : new ContainerDnsRules(
-                        Stream.concat(earlier.servers.stream(), servers.stream())
-                                .distinct()
-                                .toList(),
-                        fallback);
+        if (earlier == null) {
+            return this;
+        }
+        Stream<IpAddress> all = Stream.concat(earlier.servers.stream(), servers.stream());
+        return new ContainerDnsRules(all.distinct().toList(), fallback);
     }
 
     /// Loads the table unless it is there already, which keeps an agent restart fast.
@@ -160,19 +158,12 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     }
 
     private String chains(boolean rewrite) {
+        String bypass = "$query ip daddr " + servers.getFirst() + " dnat ip to " + fallback;
+        String all = servers.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
         return CHAINS.replace("$servfail", rewrite ? SERVFAIL : "")
-                .replace(
-                        "$fallback",
-                        fallback == null
-                                ? ""
-                                : "$query ip daddr "
-                                        + servers.getFirst()
-                                        + " dnat ip to "
-                                        + fallback)
+                .replace("$fallback", fallback == null ? "" : bypass)
                 .replace("$query", "meta l4proto { tcp, udp } th dport " + DNS_PORT)
-                .replace(
-                        "$servers",
-                        servers.stream().map(IpAddress::toString).collect(Collectors.joining(", ")))
+                .replace("$servers", all)
                 .replace("$forwarder", FORWARDER.toString())
                 .replace("$resolver", RESOLVER.toString())
                 .replace("$port", Integer.toString(PORT))

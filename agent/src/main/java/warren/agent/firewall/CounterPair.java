@@ -42,21 +42,16 @@ enum CounterPair {
             script.counter(pair.counter("offered"));
             script.counter(pair.counter("passed"));
         }
-        TUNNEL_IN.add(script, Hook.EARLY_INPUT, Hook.LATE_INPUT, "udp dport $port");
-        TUNNEL_OUT.add(script, Hook.EARLY_OUTPUT, Hook.LATE_OUTPUT, "udp sport $port");
+        TUNNEL_IN.addInput(script, "udp dport $port");
+        TUNNEL_OUT.addOutput(script, "udp sport $port");
         if (!senders.isEmpty()) {
             script.set(
                     "wr_vxlan_peers",
                     "typeof ip saddr",
                     senders.stream().map(NftRuleset.VxlanSender::address));
             String probe = ProbeRules.MAGIC + " udp dport " + VxlanDevice.PORT;
-            VXLAN_IN.add(
-                    script, Hook.EARLY_INPUT, Hook.LATE_INPUT, probe + " ip saddr @wr_vxlan_peers");
-            VXLAN_OUT.add(
-                    script,
-                    Hook.EARLY_OUTPUT,
-                    Hook.LATE_OUTPUT,
-                    probe + " ip daddr @wr_vxlan_peers");
+            VXLAN_IN.addInput(script, probe + " ip saddr @wr_vxlan_peers");
+            VXLAN_OUT.addOutput(script, probe + " ip daddr @wr_vxlan_peers");
         }
     }
 
@@ -76,22 +71,16 @@ enum CounterPair {
         if (beforeRouting) {
             script.add(Hook.LATE_INPUT, agent + " " + AGENT.count("passed"));
         } else {
-            AGENT.add(script, Hook.EARLY_INPUT, Hook.LATE_INPUT, agent);
+            AGENT.addInput(script, agent);
         }
         if (!containers) {
             return;
         }
         addForwarded(script, Hook.EARLY_FORWARD, "offered");
         addForwarded(script, Hook.LATE_FORWARD, "passed");
-        DNS.add(
+        DNS.addInput(script, "ip daddr $gateway meta l4proto { tcp, udp } th dport 53");
+        NEIGHBOUR_DISCOVERY.addInput(
                 script,
-                Hook.EARLY_INPUT,
-                Hook.LATE_INPUT,
-                "ip daddr $gateway meta l4proto { tcp, udp } th dport 53");
-        NEIGHBOUR_DISCOVERY.add(
-                script,
-                Hook.EARLY_INPUT,
-                Hook.LATE_INPUT,
                 "iifname $containers icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert }");
     }
 
@@ -108,9 +97,14 @@ enum CounterPair {
         script.add(chain, "ct state established meta nfproto ipv6 " + ESTABLISHED6.count(side));
     }
 
-    private void add(NftScript script, Hook before, Hook after, String match) {
-        script.add(before, match + " " + count("offered"));
-        script.add(after, match + " " + count("passed"));
+    private void addInput(NftScript script, String match) {
+        script.add(Hook.EARLY_INPUT, match + " " + count("offered"));
+        script.add(Hook.LATE_INPUT, match + " " + count("passed"));
+    }
+
+    private void addOutput(NftScript script, String match) {
+        script.add(Hook.EARLY_OUTPUT, match + " " + count("offered"));
+        script.add(Hook.LATE_OUTPUT, match + " " + count("passed"));
     }
 
     long offered(Nftables nftables) throws IOException {

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.VxlanDevice;
+import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.net.IpAddress;
@@ -36,12 +37,10 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
     }
 
     static Finding conflict(NftRuleset rules, List<IpAddress> sources) {
+        List<String> senders = sources.stream().map(IpAddress::toString).toList();
         return ProblemCode.OVERLAY_ADDRESS_ON_UNDERLAY.of(
                 "Warren drops underlay packets from "
-                        + sources.stream()
-                                .map(IpAddress::toString)
-                                .sorted()
-                                .collect(Collectors.joining(", "))
+                        + NameList.of(senders, senders.size())
                         + " because the overlay network uses "
                         + rules.overlay().getFirst(),
                 "give the sender an address outside that range, or recreate the cluster with another --network");
@@ -98,23 +97,17 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
     private Finding vxlan(String direction, AcceptRule wanted) {
         return finding(
                 ProblemCode.VXLAN_BLOCKED,
-                "firewall drops "
-                        + direction
-                        + " VXLAN, so "
-                        + direction
-                        + " traffic uses WireGuard",
+                "firewall drops %1$s VXLAN, so %1$s traffic uses WireGuard".formatted(direction),
                 "allow UDP " + VxlanDevice.PORT,
                 wanted);
     }
 
     private Finding forwarding(ProblemCode code, String what) {
+        List<String> prefixes = prefixes().stream().map(IpPrefix::toString).toList();
         return finding(
                 code,
                 "firewall drops " + what + " between containers",
-                "allow forwarding from and to "
-                        + prefixes().stream()
-                                .map(IpPrefix::toString)
-                                .collect(Collectors.joining(", ")),
+                "allow forwarding from and to " + String.join(", ", prefixes),
                 AcceptRule.forwarding(prefixes()));
     }
 
@@ -133,12 +126,8 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                         + (FirewallCommands.isTemporary(command)
                                 ? "; nft and iptables rules last only until a reboot or firewall reload"
                                 : "");
-        Finding finding =
-                code.of(
-                        "this host's "
-                                + cause
-                                + (chains.isEmpty() ? "" : " (nftables: " + chains + ")"),
-                        remedy + notes);
+        String suspects = chains.isEmpty() ? "" : " (nftables: " + chains + ")";
+        Finding finding = code.of("this host's " + cause + suspects, remedy + notes);
         return command.isEmpty() ? finding : finding.withCommand(command);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -25,33 +26,27 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
                         .filter(chain -> !chain.table().equals(NftRuleset.TABLE))
                         .filter(chain -> matches(wanted, chain.family()).findAny().isPresent())
                         .toList();
-        // Warren's rules come first in FORWARD, and iptables' other tables rarely filter.
-        List<NftChain> likely =
-                all.stream()
-                        .filter(
-                                chain ->
-                                        !isIptables(chain)
-                                                || (chain.table().equals("filter")
-                                                        && !chain.name().equals("FORWARD")))
-                        .toList();
+        List<NftChain> likely = all.stream().filter(FirewallCommands::isLikelyToDrop).toList();
         return likely.isEmpty() ? all : likely;
+    }
+
+    /// Warren's rules come first in FORWARD, and iptables' other tables rarely filter.
+    private static boolean isLikelyToDrop(NftChain chain) {
+        return !isIptables(chain)
+                || (chain.table().equals("filter") && !chain.name().equals("FORWARD"));
     }
 
     /// Empty if no command is known.
     String command(AcceptRule wanted) {
-        Stream<String> inLegacy =
-                legacy.stream()
-                        .filter(_ -> !wanted.hook().equals("forward"))
-                        .map(Iptables::program)
-                        .flatMap(
-                                program ->
-                                        matches(wanted, program.startsWith("ip6") ? "ip6" : "ip")
-                                                .map(match -> insert(program, wanted, match)));
-        return Stream.concat(
-                        suspects(wanted).stream().flatMap(chain -> commands(wanted, chain)),
-                        inLegacy)
-                .distinct()
-                .collect(Collectors.joining(" && "));
+        Set<String> all = new LinkedHashSet<>();
+        suspects(wanted).forEach(chain -> commands(wanted, chain).forEach(all::add));
+        if (!wanted.hook().equals("forward")) {
+            for (Iptables table : legacy) {
+                matches(wanted, table.family())
+                        .forEach(match -> all.add(insert(table.program(), wanted, match)));
+            }
+        }
+        return String.join(" && ", all);
     }
 
     /// Whether the command changes only firewalld's default zone.
@@ -65,11 +60,7 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
     private Stream<String> commands(AcceptRule wanted, NftChain chain) {
         if (chain.table().equals("firewalld")) {
             return Stream.ofNullable(wanted.firewalld())
-                    .map(
-                            options ->
-                                    "firewall-cmd --permanent "
-                                            + options
-                                            + " && firewall-cmd --reload");
+                    .map("firewall-cmd --permanent %s && firewall-cmd --reload"::formatted);
         }
         if (!IDENTIFIER.matcher(chain.table()).matches()
                 || !IDENTIFIER.matcher(chain.name()).matches()) {

@@ -33,13 +33,13 @@ public final class HostFirewall {
     }
 
     /// To be called where somebody may have changed nftables since the last look.
-    public void invalidate() {
+    void invalidate() {
         rules = null;
     }
 
     /// Makes the rules hold where the host has any for forwarded packets. Returns at once where
     /// they do.
-    public void open(List<String> wanted) throws IOException {
+    void open(List<String> wanted) throws IOException {
         if (wanted.equals(rules)) {
             return;
         }
@@ -52,7 +52,7 @@ public final class HostFirewall {
 
     /// Whether the rules hold in legacy iptables, whose changes nobody is told of: a process of a
     /// few milliseconds where the host has such tables, else nothing.
-    public boolean isInstalledInLegacy() {
+    boolean isInstalledInLegacy() {
         try {
             for (Iptables each : Iptables.legacy()) {
                 if (rules == null || !each.holds(rules)) {
@@ -66,7 +66,7 @@ public final class HostFirewall {
     }
 
     /// Takes them away.
-    public static void remove() throws IOException {
+    static void remove() throws IOException {
         for (Iptables each : Iptables.present()) {
             each.remove();
         }

@@ -9,11 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.process.Tool;
 import warren.linux.netfilter.NftChain;
@@ -36,6 +33,10 @@ record Iptables(String program) {
         String jump() {
             return "-A " + builtIn + " -j " + ours;
         }
+
+        boolean involves(String chain) {
+            return chain.equals(builtIn) || chain.equals(ours);
+        }
     }
 
     private static final Hook FORWARD = new Hook("FORWARD", CHAIN);
@@ -44,14 +45,7 @@ record Iptables(String program) {
     private static final Hook OUTPUT6 = new Hook("OUTPUT", NODES_OUT_CHAIN);
 
     /// Containers may ask this node's resolver. The guard drops what others send there.
-    private static final List<String> DNS_RULES =
-            Stream.of("udp", "tcp")
-                    .map(
-                            protocol ->
-                                    "-A %s -d %s/32 -p %3$s -m %3$s --dport 53 -j ACCEPT"
-                                            .formatted(
-                                                    INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol))
-                    .toList();
+    private static final List<String> DNS_RULES = List.of(dnsRule("udp"), dnsRule("tcp"));
 
     /// The names of a namespace's legacy tables, one a line; files of the modules `ip_tables` and
     /// `ip6_tables`.
@@ -59,37 +53,41 @@ record Iptables(String program) {
 
     private static final Path LEGACY_IPV6 = Path.of("/proc/thread-self/net/ip6_tables_names");
 
+    private static String dnsRule(String protocol) {
+        return "-A %s -d %s/32 -p %3$s -m %3$s --dport 53 -j ACCEPT"
+                .formatted(INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol);
+    }
+
     /// Those that this host has.
     static List<Iptables> present() throws IOException {
         List<Iptables> all = new ArrayList<>(legacy());
-        // A hand-written nftables table may be called `filter` too, on a host without iptables.
-        if (!nftChains("ip").isEmpty()) {
-            all.add(new Iptables("iptables-nft"));
-        }
-        if (!nftChains("ip6").isEmpty()) {
-            all.add(new Iptables("ip6tables-nft"));
+        for (Iptables table :
+                List.of(new Iptables("iptables-nft"), new Iptables("ip6tables-nft"))) {
+            // A hand-written nftables table may be called `filter` too, on a host without iptables.
+            if (!table.nftChains().isEmpty()) {
+                all.add(table);
+            }
         }
         return all;
     }
 
+    /// `ip` or `ip6`, as in nftables.
+    String family() {
+        return program.startsWith("ip6") ? "ip6" : "ip";
+    }
+
+    private List<Hook> hooks() {
+        return family().equals("ip6") ? List.of(FORWARD, INPUT6, OUTPUT6) : List.of(FORWARD, INPUT);
+    }
+
     /// Which of the chains that matter here exist in the nftables backend.
-    private static List<String> nftChains(String family) throws IOException {
-        Set<String> names =
-                family.equals("ip6")
-                        ? Set.of(
-                                FORWARD.builtIn,
-                                FORWARD.ours,
-                                INPUT6.builtIn,
-                                INPUT6.ours,
-                                OUTPUT6.builtIn,
-                                OUTPUT6.ours)
-                        : Set.of(FORWARD.builtIn, FORWARD.ours, INPUT.builtIn, INPUT.ours);
+    private List<String> nftChains() throws IOException {
         try (Nftables nftables = Nftables.open()) {
             return nftables.chains().stream()
-                    .filter(chain -> chain.family().equals(family))
+                    .filter(chain -> chain.family().equals(family()))
                     .filter(chain -> chain.table().equals("filter"))
                     .map(NftChain::name)
-                    .filter(names::contains)
+                    .filter(name -> hooks().stream().anyMatch(hook -> hook.involves(name)))
                     .toList();
         }
     }
@@ -109,18 +107,9 @@ record Iptables(String program) {
         return Files.exists(names) && Files.readAllLines(names).contains("filter");
     }
 
-    /// What each chain of ours should consist of.
-    private Map<Hook, List<String>> wanted(List<String> rules) {
-        List<String> forwarding = startingWith(rules, "-A " + CHAIN + " ");
-        return program.startsWith("ip6")
-                ? Map.of(
-                        FORWARD,
-                        forwarding,
-                        INPUT6,
-                        startingWith(rules, "-A " + NODES_CHAIN + " "),
-                        OUTPUT6,
-                        startingWith(rules, "-A " + NODES_OUT_CHAIN + " "))
-                : Map.of(FORWARD, forwarding, INPUT, DNS_RULES);
+    /// The rules that belong in the hook's Warren chain.
+    private static List<String> wanted(Hook hook, List<String> all) {
+        return hook.equals(INPUT) ? DNS_RULES : startingWith(all, "-A " + hook.ours + " ");
     }
 
     /// Whether all that judges anything leads first to our chains.
@@ -128,8 +117,7 @@ record Iptables(String program) {
     /// @param rules of [#CHAIN], [#NODES_CHAIN] and [#NODES_OUT_CHAIN]
     boolean holds(List<String> rules) throws IOException {
         List<String> listed = list();
-        return wanted(rules).entrySet().stream()
-                .allMatch(each -> holds(each.getKey(), each.getValue(), listed));
+        return hooks().stream().allMatch(hook -> holds(hook, wanted(hook, rules), listed));
     }
 
     private static boolean holds(Hook hook, List<String> rules, List<String> listed) {
@@ -149,16 +137,15 @@ record Iptables(String program) {
         List<String> listed = list();
         List<String> chains = new ArrayList<>();
         List<String> script = new ArrayList<>();
-        wanted(all)
-                .forEach(
-                        (hook, rules) -> {
-                            if (!holds(hook, rules, listed)) {
-                                chains.add(":" + hook.ours + " - [0:0]");
-                                script.addAll(jumpsDeleted(hook, listed));
-                                script.add("-I " + hook.builtIn + " 1 -j " + hook.ours);
-                                script.addAll(rules);
-                            }
-                        });
+        for (Hook hook : hooks()) {
+            List<String> rules = wanted(hook, all);
+            if (!holds(hook, rules, listed)) {
+                chains.add(":" + hook.ours + " - [0:0]");
+                script.addAll(jumpsDeleted(hook, listed));
+                script.add("-I " + hook.builtIn + " 1 -j " + hook.ours);
+                script.addAll(rules);
+            }
+        }
         if (!script.isEmpty()) {
             chains.addAll(script);
             restore(chains);
@@ -197,7 +184,7 @@ record Iptables(String program) {
             }
         }
         List<String> rules = new ArrayList<>();
-        for (String chain : nftChains(program.startsWith("ip6") ? "ip6" : "ip")) {
+        for (String chain : nftChains()) {
             try {
                 Tool.run("", installed(), "-w", "-S", chain).lines().forEach(rules::add);
             } catch (Tool.ExitException e) {
@@ -230,10 +217,10 @@ record Iptables(String program) {
     private String installed() throws IOException {
         String plain = program.substring(0, program.indexOf('-'));
         Path file = Tool.find(program) == null ? Tool.find(plain) : null;
-        return file != null
-                        && file.toRealPath().endsWith("xtables-nft-multi")
-                                == program.endsWith("-nft")
-                ? plain
-                : program;
+        if (file == null) {
+            return program;
+        }
+        boolean isNft = file.toRealPath().endsWith("xtables-nft-multi");
+        return isNft == program.endsWith("-nft") ? plain : program;
     }
 }

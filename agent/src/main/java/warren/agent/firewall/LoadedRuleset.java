@@ -28,10 +28,10 @@ record LoadedRuleset(String fingerprint, Set<String> guarantees) {
     static @Nullable LoadedRuleset read(Path file) {
         try {
             List<String> lines = Files.readAllLines(file);
-            return lines.isEmpty()
-                    ? null
-                    : new LoadedRuleset(
-                            lines.getFirst(), Set.copyOf(lines.subList(1, lines.size())));
+            if (lines.isEmpty()) {
+                return null;
+            }
+            return new LoadedRuleset(lines.getFirst(), Set.copyOf(lines.subList(1, lines.size())));
         } catch (IOException _) {
             return null;
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import warren.agent.kernel.NodeNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -147,15 +148,9 @@ public record NftRuleset(
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
         all.add("served " + new TreeSet<>(served));
-        all.add(
-                "vxlan "
-                        + vxlanSenders.stream()
-                                .map(it -> it.address + " " + it.prefixes)
-                                .sorted()
-                                .toList());
-        containers.forEach(
-                sourceFilter ->
-                        all.add("container " + sourceFilter.link + " " + sourceFilter.addresses));
+        Stream<String> senders = vxlanSenders.stream().map(it -> it.address + " " + it.prefixes);
+        all.add("vxlan " + senders.sorted().toList());
+        containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
         borrowed.forEach(link -> all.add("borrowed " + link));
         isolation.here.forEach(network -> all.add("isolated " + network));
         return all;

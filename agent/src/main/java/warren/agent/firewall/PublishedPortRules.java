@@ -4,7 +4,6 @@ package warren.agent.firewall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
 import warren.linux.route.Rtnetlink;
@@ -83,13 +82,10 @@ public record PublishedPortRules(IpAddress address, IpPrefix overlay, Set<Port> 
     }
 
     String script() {
+        List<String> elements = ports.stream().map(it -> it.protocol + " . " + it.number).toList();
         return SCRIPT.replace("$table", TABLE)
                 .replace("$published", "meta l4proto . th dport @wr_published")
-                .replace(
-                        "$ports",
-                        ports.stream()
-                                .map(port -> port.protocol + " . " + port.number)
-                                .collect(Collectors.joining(", ")))
+                .replace("$ports", String.join(", ", elements))
                 .replace("$redirect", redirectChain(address))
                 .replace("$address", address.toString())
                 .replace("$overlay", overlay.toString());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.VxlanDevice;
+import warren.net.IpAddress;
 
 /// Anti-spoofing: overlay addresses appear only on Warren's interfaces, and each container sends
 /// only from its own. Declares the set `wr_inside` of those interfaces.
@@ -103,16 +104,8 @@ final class SpoofingRules {
             inside.addAll(links);
             script.set("wr_links", "typeof iifname", links.stream().map(NftScript::quote));
             script.add(Hook.PREROUTING, "iifname @wr_links goto wr_from_container");
-            script.set(
-                    "wr_pins4",
-                    "type ifname . ipv4_addr",
-                    rules.containers().stream()
-                            .flatMap(sourceFilter -> elements(sourceFilter, true)));
-            script.set(
-                    "wr_pins6",
-                    "type ifname . ipv6_addr",
-                    rules.containers().stream()
-                            .flatMap(sourceFilter -> elements(sourceFilter, false)));
+            script.set("wr_pins4", "type ifname . ipv4_addr", sources(rules, true));
+            script.set("wr_pins6", "type ifname . ipv6_addr", sources(rules, false));
             script.add("wr_from_container", FROM_CONTAINER);
         }
         ShortcutRules.addPrerouting(script);
@@ -129,9 +122,16 @@ final class SpoofingRules {
         script.add("wr_underlay", UNDERLAY);
     }
 
-    private static Stream<String> elements(NftRuleset.SourceFilter sourceFilter, boolean ipv4) {
-        return sourceFilter.addresses().stream()
-                .filter(address -> address.isV4() == ipv4)
-                .map(address -> NftScript.quote(sourceFilter.link()) + " . " + address);
+    /// The pairs of link and source address that containers may use.
+    private static Stream<String> sources(NftRuleset rules, boolean ipv4) {
+        Stream.Builder<String> pairs = Stream.builder();
+        for (NftRuleset.SourceFilter container : rules.containers()) {
+            for (IpAddress address : container.addresses()) {
+                if (address.isV4() == ipv4) {
+                    pairs.add(NftScript.quote(container.link()) + " . " + address);
+                }
+            }
+        }
+        return pairs.build();
     }
 }
