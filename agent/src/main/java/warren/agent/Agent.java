@@ -12,6 +12,7 @@ import java.security.Security;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import warren.agent.api.HttpApi;
+import warren.agent.api.JsonServer;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TunnelKind;
 import warren.agent.engine.ActivatedSocket;
@@ -65,20 +66,17 @@ public final class Agent {
         CountDownLatch ended = new CountDownLatch(1);
         try {
             CountDownLatch shutdown = onShutdown(ended);
-            run(
-                    config,
-                    tunnel(config),
-                    () -> {
-                        notifySystemd();
-                        HeapTrimmer heap =
-                                new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
-                        while (!shutdown.await(
-                                HeapTrimmer.INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
-                            heap.trim();
-                        }
-                    });
+            run(config, tunnel(config), () -> serveUntil(shutdown));
         } finally {
             ended.countDown();
+        }
+    }
+
+    private static void serveUntil(CountDownLatch shutdown) throws InterruptedException {
+        notifySystemd();
+        HeapTrimmer heap = new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+        while (!shutdown.await(HeapTrimmer.INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+            heap.trim();
         }
     }
 
@@ -120,7 +118,7 @@ public final class Agent {
                                 config,
                                 new NodeFiles(StateDirectory.open(config.stateDirectory())))) {
             daemon.start();
-            try (HttpApi _ = HttpApi.start(daemon, config.socket(), lock::restore);
+            try (JsonServer _ = HttpApi.start(daemon, config.socket(), lock::restore);
                     Closeable _ = ActivatedSocket.start()) {
                 LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
                 visit.run();
@@ -198,14 +196,12 @@ public final class Agent {
     /// `ended`.
     private static CountDownLatch onShutdown(CountDownLatch ended) {
         CountDownLatch shutdown = new CountDownLatch(1);
-        Thread hook =
-                new Thread(
-                        () -> {
-                            shutdown.countDown();
-                            waitFor(ended);
-                        },
-                        "shutdown");
-        Runtime.getRuntime().addShutdownHook(hook);
+        Runnable hook =
+                () -> {
+                    shutdown.countDown();
+                    waitFor(ended);
+                };
+        Runtime.getRuntime().addShutdownHook(new Thread(hook, "shutdown"));
         return shutdown;
     }
 

@@ -49,11 +49,8 @@ final class Logs {
     /// and inode must match.
     static boolean isJournal(@Nullable String stream, Path output) {
         try {
-            return stream != null
-                    && stream.equals(
-                            Files.getAttribute(output, "unix:dev")
-                                    + ":"
-                                    + Files.getAttribute(output, "unix:ino"));
+            Object device = Files.getAttribute(output, "unix:dev");
+            return (device + ":" + Files.getAttribute(output, "unix:ino")).equals(stream);
         } catch (IOException _) {
             return false;
         }
@@ -70,32 +67,25 @@ final class Logs {
 
         @Override
         public String format(LogRecord event) {
-            StringBuilder line =
-                    new StringBuilder()
-                            .append(level(event.getLevel()))
-                            .append(' ')
-                            .append(event.getLoggerName())
-                            .append(": ")
-                            .append(text(event).replace('\n', ' '))
-                            .append('\n');
+            String level = level(event.getLevel());
+            String message = text(event).replace('\n', ' ');
+            String line = level + " " + event.getLoggerName() + ": " + message + "\n";
             if (event.getThrown() != null) {
                 StringWriter trace = new StringWriter();
                 event.getThrown().printStackTrace(new PrintWriter(trace));
-                line.append(trace);
+                line += trace;
             }
             if (!journal) {
                 return Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line;
             }
             String priority =
-                    switch (level(event.getLevel())) {
+                    switch (level) {
                         case "ERROR" -> "<3>";
                         case "WARN" -> "<4>";
                         case "INFO" -> "<6>";
                         default -> "<7>";
                     };
-            return line.toString()
-                    .lines()
-                    .collect(Collectors.joining("\n" + priority, priority, "\n"));
+            return line.lines().collect(Collectors.joining("\n" + priority, priority, "\n"));
         }
 
         /// Formats the message with numbers as plain text: `MessageFormat` would write an MTU as

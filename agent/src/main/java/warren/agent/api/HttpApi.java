@@ -10,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.EndpointRequest;
@@ -29,36 +30,26 @@ import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 
 /// What the agent answers on its own socket.
-public final class HttpApi implements AutoCloseable {
+public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
 
     private final AgentApi agent;
-    private final JsonServer server;
 
-    private HttpApi(AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock)
-            throws IOException {
+    private HttpApi(AgentApi agent) {
         this.agent = agent;
-        this.server = JsonServer.start(socket, this::route, restoreLock);
     }
 
     /// Starts to answer. The caller holds the node's lock, and the directory is private.
-    public static HttpApi start(AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock)
-            throws IOException {
-        return new HttpApi(agent, socket, restoreLock);
-    }
-
-    @Override
-    public void close() {
-        server.close();
+    public static JsonServer start(
+            AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock) throws IOException {
+        return JsonServer.start(socket, new HttpApi(agent)::route, restoreLock);
     }
 
     private void route(HttpRouting.Builder routing) {
         routing.post("/v1/init", answer(InitRequest.class, agent::init))
                 .post("/v1/join", answer(JoinRequest.class, agent::join))
                 .get("/v1/token", answer(() -> agent.node().token()))
-                .get(
-                        "/v1/invitations",
-                        handle(_ -> Message.json(agent.node().invitations().list())))
+                .get("/v1/invitations", list(() -> agent.node().invitations().list()))
                 .post(
                         "/v1/invitations/create",
                         answer(InviteRequest.class, it -> agent.node().invitations().create(it)))
@@ -66,7 +57,7 @@ public final class HttpApi implements AutoCloseable {
                         "/v1/invitations/revoke",
                         answer(RevokeRequest.class, it -> agent.node().invitations().revoke(it)))
                 .get("/v1/secret", answer(() -> agent.node().secret()))
-                .get("/v1/secret/lagging", handle(_ -> Message.json(agent.node().laggingNodes())))
+                .get("/v1/secret/lagging", list(() -> agent.node().laggingNodes()))
                 .post("/v1/secret/rotate", answer(() -> agent.node().rotate()))
                 .get("/v1/key", answer(() -> agent.node().key()))
                 .post("/v1/key/rotate", answer(() -> agent.node().rotateKey()))
@@ -81,19 +72,10 @@ public final class HttpApi implements AutoCloseable {
                 .post("/v1/leave", answer(LeaveRequest.class, agent::leave))
                 .get("/metrics", new MetricsRoute(agent::metrics))
                 .get("/v1/status", answer(agent::status))
-                .get("/v1/peers", handle(_ -> Message.json(agent.node().peers())))
-                .get("/v1/containers", handle(_ -> Message.json(agent.node().containers())))
+                .get("/v1/peers", list(() -> agent.node().peers()))
+                .get("/v1/containers", list(() -> agent.node().containers()))
                 .post("/v1/why", answer(WhyRequest.class, it -> agent.node().why(it)))
-                .post(
-                        "/v1/matrix",
-                        handle(
-                                body ->
-                                        Message.json(
-                                                agent.node()
-                                                        .matrix(
-                                                                Message.read(
-                                                                        MatrixRequest.class,
-                                                                        body)))))
+                .post("/v1/matrix", handle(this::matrix))
                 .post("/v1/ping", answer(NodeRequest.class, it -> agent.node().ping(it)))
                 .get("/v1/doctor", answer(agent::doctor))
                 .get("/v1/addresses", answer(() -> agent.node().addresses()))
@@ -114,6 +96,10 @@ public final class HttpApi implements AutoCloseable {
                 .any((_, response) -> JsonServer.send(response, 404, unknown()));
     }
 
+    private byte[] matrix(byte[] body) throws IOException {
+        return Message.json(agent.node().matrix(Message.read(MatrixRequest.class, body)));
+    }
+
     private void cni(ServerRequest request, ServerResponse response) throws IOException {
         CniResponse answer = agent.cni(JsonServer.body(request));
         byte[] json = answer.json().getBytes(StandardCharsets.UTF_8);
@@ -127,12 +113,16 @@ public final class HttpApi implements AutoCloseable {
                 .json();
     }
 
-    private interface Answer {
-        Message get() throws IOException;
+    private interface Query<T> {
+        T get() throws IOException;
     }
 
-    private static Handler answer(Answer answer) {
-        return handle(_ -> answer.get().json());
+    private static Handler answer(Query<Message> query) {
+        return handle(_ -> query.get().json());
+    }
+
+    private static Handler list(Query<List<? extends Message>> query) {
+        return handle(_ -> Message.json(query.get()));
     }
 
     /// Handles one endpoint: takes a request and returns the response.

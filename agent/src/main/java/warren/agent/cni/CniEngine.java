@@ -54,12 +54,11 @@ public final class CniEngine {
     public List<Finding> problems() {
         try {
             String problem = files.isCniEnabled() ? installationProblem() : null;
-            return problem == null
-                    ? List.of()
-                    : List.of(
-                            ProblemCode.CNI_FILES_MISSING
-                                    .of(problem, "install the files again")
-                                    .withCommand("warren cni enable"));
+            if (problem == null) {
+                return List.of();
+            }
+            Finding missing = ProblemCode.CNI_FILES_MISSING.of(problem, "install the files again");
+            return List.of(missing.withCommand("warren cni enable"));
         } catch (IOException _) { // nothing was observed, and the state directory has its own check
             return List.of();
         }

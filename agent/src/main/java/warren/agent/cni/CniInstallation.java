@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -146,11 +147,8 @@ final class CniInstallation {
         Path file = root.resolve(CONFIGURATION);
         Path written = file.resolveSibling("." + NAME);
         Files.createDirectories(file.getParent());
-        Files.write(
-                written,
-                JsonMapper.shared()
-                        .writerWithDefaultPrettyPrinter()
-                        .writeValueAsBytes(configuration));
+        ObjectWriter pretty = JsonMapper.shared().writerWithDefaultPrettyPrinter();
+        Files.write(written, pretty.writeValueAsBytes(configuration));
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -137,8 +137,7 @@ public final class CniNetwork {
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
-                    "container stays attached until its namespace is deleted name={0}"
-                            + " reason={1}",
+                    "container stays attached until its namespace is deleted name={0} reason={1}",
                     key,
                     e.getMessage());
         }

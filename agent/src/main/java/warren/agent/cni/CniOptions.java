@@ -41,7 +41,7 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
     /// Podman passes aliases by network name (capability `aliases`), and nerdctl the host name.
     private static ContainerNames names(CniCall call) throws CniException {
         String pod = call.argument("K8S_POD_NAME");
-        String network = call.configuration().path("name").stringValue("");
+        String network = call.network();
         JsonNode listed = call.configuration().at("/runtimeConfig/aliases").path(network);
         List<String> aliases =
                 Stream.concat(
@@ -81,8 +81,7 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
             throw new CniException(
                     Code.CONFIGURATION,
                     String.valueOf(e.getMessage()),
-                    "request an address in this network, or set `subnet` to the other"
-                            + " network");
+                    "request an address in this network, or set `subnet` to the other network");
         }
     }
 
@@ -91,12 +90,8 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
             throws CniException {
         String argument = call.argument("IP");
         for (String place : List.of("/runtimeConfig/ips", "/args/cni/ips")) {
-            List<String> listed =
-                    call.configuration()
-                            .at(place)
-                            .valueStream()
-                            .map(ip -> ip.stringValue(""))
-                            .toList();
+            JsonNode ips = call.configuration().at(place);
+            List<String> listed = ips.valueStream().map(ip -> ip.stringValue("")).toList();
             if (!listed.isEmpty()) {
                 return ipv4Of(listed, cluster, Code.CONFIGURATION, "ips: ");
             }

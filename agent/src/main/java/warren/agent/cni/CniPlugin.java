@@ -44,12 +44,9 @@ public final class CniPlugin {
         } catch (CniException e) {
             return error(call.version(), e);
         } catch (IOException e) {
-            return error(
-                    call.version(),
-                    new CniException(
-                            Code.INPUT_OUTPUT,
-                            String.valueOf(e.getMessage()),
-                            "see `warren status` and the agent's log"));
+            String hint = "see `warren status` and the agent's log";
+            String message = String.valueOf(e.getMessage());
+            return error(call.version(), new CniException(Code.INPUT_OUTPUT, message, hint));
         }
     }
 
@@ -87,12 +84,8 @@ public final class CniPlugin {
     private static CniResponse error(String version, CniException e) {
         String message = UserText.shorten(e.message());
         LOG.log(Level.WARNING, "CNI call refused code={0} reason={1}", e.code(), message);
-        ObjectNode error =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("cniVersion", version)
-                        .put("code", e.code().number)
-                        .put("msg", message);
+        ObjectNode error = JsonMapper.shared().createObjectNode();
+        error.put("cniVersion", version).put("code", e.code().number).put("msg", message);
         String details = e.details();
         if (details != null) {
             error.put("details", UserText.shorten(details));

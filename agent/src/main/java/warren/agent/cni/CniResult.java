@@ -28,12 +28,8 @@ final class CniResult {
         ArrayNode interfaces = result.withArray("interfaces");
         ObjectNode onHost = interfaces.addObject().put("name", link.hostInterface());
         int index = interfaces.size();
-        ObjectNode inside =
-                interfaces
-                        .addObject()
-                        .put("name", call.ifname())
-                        .put("mac", link.mac())
-                        .put("sandbox", call.netns());
+        ObjectNode inside = interfaces.addObject().put("name", call.ifname());
+        inside.put("mac", link.mac()).put("sandbox", call.netns());
         if (!call.isBefore("1.1.0")) {
             onHost.put("mtu", link.mtu());
             inside.put("mtu", link.mtu());
@@ -87,12 +83,8 @@ final class CniResult {
         }
         for (JsonNode ip : before.path("ips")) {
             String address = ip.path("address").stringValue("").replaceFirst("/.*", "");
-            boolean ours =
-                    before.path("interfaces")
-                            .path(ip.path("interface").intValue(-1))
-                            .path("sandbox")
-                            .stringValue("")
-                            .equals(call.netns());
+            JsonNode owner = before.path("interfaces").path(ip.path("interface").intValue(-1));
+            boolean ours = owner.path("sandbox").stringValue("").equals(call.netns());
             if (ours && link.addresses().stream().noneMatch(it -> it.toString().equals(address))) {
                 throw lost(call, call.ifname() + " has lost the address " + address);
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.cni;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -61,18 +62,12 @@ final class Netavark {
     private CniResponse ask(String command, JsonNode input, String netns) {
         JsonNode network = input.path("network");
         JsonNode options = input.path("network_options");
-        Map<String, String> variables =
-                Map.of(
-                        "CNI_COMMAND",
-                        command,
-                        "CNI_CONTAINERID",
-                        input.path("container_id").asString(""),
-                        "CNI_NETNS",
-                        netns,
-                        "CNI_IFNAME",
-                        options.path("interface_name").asString(""),
-                        "CNI_ARGS",
-                        "K8S_POD_NAME=" + input.path("container_name").asString(""));
+        Map<String, String> variables = new HashMap<>();
+        variables.put("CNI_COMMAND", command);
+        variables.put("CNI_CONTAINERID", input.path("container_id").asString(""));
+        variables.put("CNI_NETNS", netns);
+        variables.put("CNI_IFNAME", options.path("interface_name").asString(""));
+        variables.put("CNI_ARGS", "K8S_POD_NAME=" + input.path("container_name").asString(""));
         ObjectNode configuration = JsonNodeFactory.instance.objectNode();
         configuration.put("cniVersion", CniCall.VERSIONS.getLast());
         configuration.set("name", network.path("name"));
@@ -83,7 +78,7 @@ final class Netavark {
         runtime.set("ips", options.path("static_ips"));
         runtime.putObject("aliases")
                 .set(network.path("name").asString(""), options.path("aliases"));
-        CniResponse answer = cni.apply(new CniCall(variables, configuration));
+        CniResponse answer = cni.apply(new CniCall(Map.copyOf(variables), configuration));
         if (answer.isDone()) {
             return answer;
         }

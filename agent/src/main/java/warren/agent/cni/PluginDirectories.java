@@ -144,11 +144,8 @@ final class PluginDirectories {
     private List<Path> foreignPlugins(Path directory) throws IOException {
         List<Path> own = ownLinks(directory);
         return list(directory).stream()
-                .filter(
-                        file ->
-                                !own.contains(file)
-                                        && Files.isRegularFile(file)
-                                        && Files.isExecutable(file))
+                .filter(file -> !own.contains(file))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .toList();
     }
 

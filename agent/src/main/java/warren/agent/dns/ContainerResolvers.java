@@ -250,15 +250,10 @@ final class ContainerResolvers {
                             + container.netns().getParent();
             byReason.computeIfAbsent(reason, _ -> new TreeSet<>()).add(container.title());
         }
-        List<String> problems = new ArrayList<>();
-        byReason.forEach(
-                (reason, names) ->
-                        problems.add(
-                                "cannot set up DNS in container "
-                                        + NameList.of(names, 1)
-                                        + ": "
-                                        + reason));
-        return problems;
+        return byReason.entrySet().stream()
+                .map(it -> NameList.of(it.getValue(), 1) + ": " + it.getKey())
+                .map(problem -> "cannot set up DNS in container " + problem)
+                .toList();
     }
 
     byte[] queryFrom(Container container, DnsQuery query) throws IOException {

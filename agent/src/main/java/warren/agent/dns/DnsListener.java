@@ -64,14 +64,8 @@ final class DnsListener implements Closeable {
             return listener;
         } catch (IOException e) {
             listener.close();
-            throw new IOException(
-                    "cannot listen on "
-                            + address.getHostString()
-                            + " port "
-                            + address.getPort()
-                            + ": "
-                            + e.getMessage(),
-                    e);
+            String local = address.getHostString() + " port " + address.getPort();
+            throw new IOException("cannot listen on " + local + ": " + e.getMessage(), e);
         }
     }
 

@@ -40,9 +40,7 @@ final class NamespaceResolver implements Closeable {
     NamespaceResolver(
             DnsListener.Shared shared, Upstream host, NamespaceId id, List<Container> attachments)
             throws IOException {
-        this.sockets =
-                new ContainerSockets(
-                        attachments.getFirst().namespacePath(), id, ContainerDnsRules.FORWARDER);
+        this.sockets = forwardingSockets(attachments, id);
         this.addresses = attachments.stream().map(Container::address).toList();
         try (NetworkNamespace namespace = sockets.openNamespace()) {
             enableLoopback(namespace);
@@ -55,6 +53,11 @@ final class NamespaceResolver implements Closeable {
             this.listener =
                     namespace.run(() -> DnsListener.open(shared, local, _ -> addresses, upstream));
         }
+    }
+
+    private static ContainerSockets forwardingSockets(List<Container> attachments, NamespaceId id) {
+        Path path = attachments.getFirst().namespacePath();
+        return new ContainerSockets(path, id, ContainerDnsRules.FORWARDER);
     }
 
     /// Docker does this too, but possibly later.
@@ -82,10 +85,7 @@ final class NamespaceResolver implements Closeable {
             throws IOException {
         expireQueries(nowNanos);
         addresses = attachments.stream().map(Container::address).toList();
-        NamespaceId id = sockets.id();
-        sockets =
-                new ContainerSockets(
-                        attachments.getFirst().namespacePath(), id, ContainerDnsRules.FORWARDER);
+        sockets = forwardingSockets(attachments, sockets.id());
         ContainerDnsRules wanted =
                 docker == null ? hostRules.keeping(installed) : ContainerDnsRules.DOCKER;
         if (!wanted.equals(installed) || nowNanos - verifiedNanos >= VERIFY_NANOS) {

@@ -48,13 +48,10 @@ public record NodeMetrics(
         Map<NodeId, Long> latencies = Map.of();
         try {
             latencies = gossip.latencies();
-            gossip.drops()
-                    .forEach(
-                            (reason, count) ->
-                                    scrape.add(
-                                            Metric.WARREN_GOSSIP_DROPPED_TOTAL,
-                                            count,
-                                            reason.name().toLowerCase(Locale.ROOT)));
+            for (var drop : gossip.drops().entrySet()) {
+                String reason = drop.getKey().name().toLowerCase(Locale.ROOT);
+                scrape.add(Metric.WARREN_GOSSIP_DROPPED_TOTAL, drop.getValue(), reason);
+            }
         } catch (IOException _) {
             // The problems include a stalled gossip loop.
         }
@@ -70,20 +67,13 @@ public record NodeMetrics(
     private void addNode(Scrape scrape) {
         Membership self = report.membership();
         KeyStatus key = this.key.get();
-        scrape.info(
-                Metric.WARREN_NODE_INFO,
-                self.name(),
-                self.id(),
-                self.cluster(),
-                host.tunnel().kind());
+        String tunnel = host.tunnel().kind();
+        scrape.info(Metric.WARREN_NODE_INFO, self.name(), self.id(), self.cluster(), tunnel);
         scrape.info(Metric.WIREGUARD_DEVICE_INFO, host.tunnel().interfaceName(), key.publicKey());
         scrape.add(Metric.WARREN_KEY_AGE_SECONDS, key.ageSeconds());
         scrape.add(Metric.WARREN_SECRET_EPOCH, gossip.keyring().newest().number());
         scrape.add(Metric.WARREN_CONTAINERS, map.get().local().containers().size());
-        names.queries()
-                .forEach(
-                        (result, count) ->
-                                scrape.add(Metric.WARREN_DNS_QUERIES_TOTAL, count, result));
+        scrape.addAll(Metric.WARREN_DNS_QUERIES_TOTAL, names.queries());
     }
 
     private static void addAddresses(Scrape scrape, AddressReport addresses) {
@@ -108,13 +98,7 @@ public record NodeMetrics(
         TunnelCounters counters = host.tunnel().counters();
         if (counters != null) {
             scrape.add(Metric.WARREN_TUNNEL_HANDSHAKES_TOTAL, counters.handshakes());
-            counters.drops()
-                    .forEach(
-                            (reason, count) ->
-                                    scrape.add(
-                                            Metric.WARREN_TUNNEL_DROPPED_PACKETS_TOTAL,
-                                            count,
-                                            reason));
+            scrape.addAll(Metric.WARREN_TUNNEL_DROPPED_PACKETS_TOTAL, counters.drops());
         }
     }
 }

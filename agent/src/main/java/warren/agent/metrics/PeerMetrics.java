@@ -13,8 +13,8 @@ import warren.cluster.node.NodeId;
 /// The metrics about other nodes.
 ///
 /// @param latencies round-trip times in nanoseconds
-public record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
-    public void addSummary(Scrape scrape) {
+record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
+    void addSummary(Scrape scrape) {
         scrape.add(Metric.WARREN_MEMBERS, 1, "alive");
         for (String state : List.of("suspect", "dead", "left")) {
             scrape.add(Metric.WARREN_MEMBERS, 0, state);
@@ -39,35 +39,26 @@ public record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) 
     }
 
     /// Adds the series with a peer's name and ID.
-    public void addEach(Scrape scrape) {
+    void addEach(Scrape scrape) {
         for (PeerSummary peer : peers) {
             NodeId id = peer.member().id();
             Long nanos = latencies.get(id);
             if (nanos != null) {
-                scrape.add(
-                        Metric.WARREN_PEER_LATENCY_SECONDS,
-                        nanos / 1e9,
-                        peer.name(),
-                        id.toString());
+                double seconds = nanos / 1e9;
+                scrape.add(Metric.WARREN_PEER_LATENCY_SECONDS, seconds, peer.name(), id.toString());
             }
         }
-        scrape.defer(
-                Metric.WARREN_PEER_INFO,
-                () -> {
-                    Map<Labels, Double> series = LinkedHashMap.newLinkedHashMap(peers.size());
-                    for (PeerSummary peer : peers) {
-                        series.put(
-                                Labels.of(
-                                        Metric.WARREN_PEER_INFO.labels,
-                                        List.of(
-                                                peer.name(),
-                                                peer.member().id().toString(),
-                                                peer.state(),
-                                                usablePath(peer))),
-                                1.0);
-                    }
-                    return series;
-                });
+        scrape.defer(Metric.WARREN_PEER_INFO, this::info);
+    }
+
+    private Map<Labels, Double> info() {
+        Map<Labels, Double> series = LinkedHashMap.newLinkedHashMap(peers.size());
+        for (PeerSummary peer : peers) {
+            String id = peer.member().id().toString();
+            List<String> values = List.of(peer.name(), id, peer.state(), usablePath(peer));
+            series.put(Labels.of(Metric.WARREN_PEER_INFO.labels, values), 1.0);
+        }
+        return series;
     }
 
     /// A dead peer's last handshake stays recent for minutes.

@@ -42,12 +42,17 @@ public final class Scrape implements MetricsRoute.Body {
     }
 
     /// Values with equal labels are summed.
-    public void add(Metric metric, Number value, String... labels) {
+    void add(Metric metric, Number value, String... labels) {
         samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>())
                 .merge(Labels.of(metric.labels, List.of(labels)), value.doubleValue(), Double::sum);
     }
 
-    public void info(Metric metric, String... labels) {
+    /// Adds one sample per entry to a metric that has one label.
+    void addAll(Metric metric, Map<String, ? extends Number> byLabel) {
+        byLabel.forEach((label, value) -> add(metric, value, label));
+    }
+
+    void info(Metric metric, String... labels) {
         add(metric, 1, labels);
     }
 
@@ -75,19 +80,16 @@ public final class Scrape implements MetricsRoute.Body {
             return new InfoSnapshot(
                     metadata, values.keySet().stream().map(InfoDataPointSnapshot::new).toList());
         }
-        var entries = values.entrySet().stream();
         if (name.endsWith("_total")) {
-            return new CounterSnapshot(
-                    metadata,
-                    entries.map(
-                                    it ->
-                                            new CounterDataPointSnapshot(
-                                                    it.getValue(), it.getKey(), null, 0))
-                            .toList());
+            List<CounterDataPointSnapshot> points = new ArrayList<>(values.size());
+            values.forEach(
+                    (labels, value) ->
+                            points.add(new CounterDataPointSnapshot(value, labels, null, 0)));
+            return new CounterSnapshot(metadata, points);
         }
-        return new GaugeSnapshot(
-                metadata,
-                entries.map(it -> new GaugeDataPointSnapshot(it.getValue(), it.getKey(), null))
-                        .toList());
+        List<GaugeDataPointSnapshot> points = new ArrayList<>(values.size());
+        values.forEach(
+                (labels, value) -> points.add(new GaugeDataPointSnapshot(value, labels, null)));
+        return new GaugeSnapshot(metadata, points);
     }
 }

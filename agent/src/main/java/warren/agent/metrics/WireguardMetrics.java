@@ -17,7 +17,7 @@ import warren.net.PeerState;
 /// The `wireguard_peer_*` series. With 1000 peers, most of their cost would be the client's
 /// validation and sorting of
 /// labels, so each peer's labels are built once, in sorted order.
-public final class WireguardMetrics {
+final class WireguardMetrics {
     private static final Labels IPV4 = Labels.of("family", "IPv4");
     private static final Labels IPV6 = Labels.of("family", "IPv6");
 
@@ -25,34 +25,30 @@ public final class WireguardMetrics {
 
     private final List<Peer> peers = new ArrayList<>();
 
-    public WireguardMetrics(String device, List<PeerSummary> all) {
+    WireguardMetrics(String device, List<PeerSummary> all) {
         Labels common = Labels.of("device", device);
         for (PeerSummary peer : all) {
             PeerState state = peer.contact().state();
             if (state != null && peer.member().state().isListed()) {
-                peers.add(
-                        new Peer(
-                                common.merge(Labels.of("public_key", state.publicKey().toBase64())),
-                                peer.name(),
-                                state));
+                Labels key = Labels.of("public_key", state.publicKey().toBase64());
+                peers.add(new Peer(common.merge(key), peer.name(), state));
             }
         }
         peers.sort(Comparator.comparing(it -> it.labels.getValue(1)));
     }
 
-    public void addTo(Scrape scrape) {
+    void addTo(Scrape scrape) {
         scrape.defer(Metric.WIREGUARD_PEER_INFO, this::info);
         scrape.defer(Metric.WIREGUARD_PEER_ALLOWED_IPS_INFO, this::allowedIps);
         scrape.defer(Metric.WIREGUARD_PEER_RECEIVE_BYTES_TOTAL, () -> values(PeerState::rxBytes));
         scrape.defer(Metric.WIREGUARD_PEER_TRANSMIT_BYTES_TOTAL, () -> values(PeerState::txBytes));
         scrape.defer(
                 Metric.WIREGUARD_PEER_LAST_HANDSHAKE_SECONDS,
-                () ->
-                        values(
-                                state ->
-                                        Objects.requireNonNullElse(
-                                                        state.lastHandshake(), Instant.EPOCH)
-                                                .getEpochSecond()));
+                () -> values(WireguardMetrics::lastHandshake));
+    }
+
+    private static long lastHandshake(PeerState state) {
+        return Objects.requireNonNullElse(state.lastHandshake(), Instant.EPOCH).getEpochSecond();
     }
 
     private Map<Labels, Double> values(Function<PeerState, Long> value) {
@@ -64,14 +60,8 @@ public final class WireguardMetrics {
     private Map<Labels, Double> info() {
         Map<Labels, Double> series = LinkedHashMap.newLinkedHashMap(peers.size());
         for (Peer peer : peers) {
-            series.put(
-                    peer.labels.merge(
-                            Labels.of(
-                                    "endpoint",
-                                    Objects.toString(peer.state.endpoint(), ""),
-                                    "name",
-                                    peer.name)),
-                    1.0);
+            String endpoint = Objects.toString(peer.state.endpoint(), "");
+            series.put(peer.labels.merge(Labels.of("endpoint", endpoint, "name", peer.name)), 1.0);
         }
         return series;
     }

@@ -61,7 +61,7 @@ public final class BuildStamp {
     }
 
     /// Whether the running process is outdated and no attempt to replace it has failed recently.
-    public boolean isReplacementDue() throws IOException {
+    boolean isReplacementDue() throws IOException {
         if (current || (problem != null && nanoTime.getAsLong() - failedNanos < RETRY.toNanos())) {
             return false;
         }
@@ -75,7 +75,7 @@ public final class BuildStamp {
     }
 
     /// Notes that this agent has started the running process.
-    public void started() {
+    void started() {
         current = true;
         problem = null;
         try {
@@ -85,21 +85,18 @@ public final class BuildStamp {
         }
     }
 
-    public void replacementFailed(IOException cause) {
+    void replacementFailed(IOException cause) {
         failedNanos = nanoTime.getAsLong();
         problem =
                 ProblemCode.OUTDATED_PROCESS.of(
-                        "the "
-                                + role
-                                + " still runs the previous build, because replacing it failed ("
-                                + cause.getMessage()
-                                + ")",
+                        "the %s still runs the previous build, because replacing it failed (%s)"
+                                .formatted(role, cause.getMessage()),
                         "the agent retries every " + RETRY.toMinutes() + " minutes");
         LOG.log(Level.WARNING, "{0}", problem.line());
     }
 
     /// Why the process is still outdated; null if it is not.
-    public @Nullable Finding problem() {
+    @Nullable Finding problem() {
         return problem;
     }
 

@@ -73,20 +73,18 @@ final class UnitProcess extends Process {
     static boolean hasReportedAndRuns(Systemctl systemctl, Path directory, String unit)
             throws IOException {
         Path output = directory.resolve(unit + ".out");
-        return Files.exists(output)
-                && Files.size(output) > 0
-                && !systemctl
-                        .call("show", "--property=MainPID", unit + ".service")
-                        .strip()
-                        .equals("MainPID=0");
+        if (!Files.exists(output) || Files.size(output) == 0) {
+            return false;
+        }
+        String pid = systemctl.call("show", "--property=MainPID", unit + ".service");
+        return !pid.strip().equals("MainPID=0");
     }
 
     private Properties show() throws IOException {
+        String text =
+                systemctl.call("show", "--property=MainPID,ExecMainCode,ExecMainStatus", unit);
         Properties properties = new Properties();
-        properties.load(
-                new StringReader(
-                        systemctl.call(
-                                "show", "--property=MainPID,ExecMainCode,ExecMainStatus", unit)));
+        properties.load(new StringReader(text));
         return properties;
     }
 

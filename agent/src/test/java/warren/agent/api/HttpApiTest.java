@@ -62,7 +62,7 @@ class HttpApiTest {
 
     private final ScriptedNode node = new ScriptedNode();
     private Path socket;
-    private HttpApi api;
+    private JsonServer api;
 
     @BeforeEach
     void start() throws IOException {
