@@ -32,7 +32,7 @@ import warren.control.ControlClient;
 import warren.linux.Processes;
 
 /// `warren agent`: the node's daemon. Runs until SIGTERM or Ctrl-C. It then leaves the tunnel, the
-/// routes and the containers as they are, so that traffic goes on.
+/// routes and the containers as they are, so that traffic keeps flowing.
 ///
 /// [#tearDown] removes those too.
 public final class Agent {
@@ -54,7 +54,7 @@ public final class Agent {
         Ipv6.ensure();
     }
 
-    /// Runs the agent on the calling thread until the process is told to end. Call [#prepare]
+    /// Runs the agent on the calling thread until the process is signalled to stop. Call [#prepare]
     /// first.
     ///
     /// @param verbose whether to log details that help only when something is wrong
@@ -62,13 +62,13 @@ public final class Agent {
     public static void run(AgentConfig config, boolean verbose)
             throws IOException, InterruptedException {
         Logs.configure(verbose);
-        forgetNamesSoon();
-        CountDownLatch ended = new CountDownLatch(1);
+        shortenDnsCache();
+        CountDownLatch stopped = new CountDownLatch(1);
         try {
-            CountDownLatch shutdown = onShutdown(ended);
+            CountDownLatch shutdown = onShutdown(stopped);
             run(config, tunnel(config), () -> serveUntil(shutdown));
         } finally {
-            ended.countDown();
+            stopped.countDown();
         }
     }
 
@@ -101,15 +101,15 @@ public final class Agent {
         }
     }
 
-    /// Shortens the JDK's DNS cache. A node that is alone resolves its seeds again every few
-    /// seconds; the JDK would repeat an old answer for 30 s, and an old failure for 10 s.
-    private static void forgetNamesSoon() {
+    /// Shortens the JDK's DNS cache. A node without reachable peers resolves its seeds again every
+    /// few seconds; the JDK would repeat an old answer for 30 s, and an old failure for 10 s.
+    private static void shortenDnsCache() {
         Security.setProperty("networkaddress.cache.ttl", "5");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    private static <E extends Exception> void run(AgentConfig config, Tunnel tunnel, Visit<E> visit)
-            throws IOException, E {
+    private static <E extends Exception> void run(
+            AgentConfig config, Tunnel tunnel, Work<E> whileRunning) throws IOException, E {
         Path run = privateDirectory(config.runDirectory());
         try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK));
                 Daemon daemon =
@@ -121,13 +121,13 @@ public final class Agent {
             try (JsonServer _ = HttpApi.start(daemon, config.socket(), lock::restore);
                     Closeable _ = ActivatedSocket.start()) {
                 LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
-                visit.run();
+                whileRunning.run();
             }
         }
     }
 
-    /// Tells systemd, where it started us, that services which need the agent can start: Docker
-    /// asks it for its containers' network.
+    /// Tells systemd, if it started the agent, that dependent services can start. Docker needs the
+    /// agent to set up its containers' network.
     private static void notifySystemd() throws InterruptedException {
         if (System.getenv("NOTIFY_SOCKET") == null) {
             return;
@@ -146,19 +146,19 @@ public final class Agent {
         }
     }
 
-    /// Runs an agent that is no node while `visitor` speaks to it, for the AOT cache that the build
-    /// makes. Needs no root, and changes nothing but the directories of `config`.
+    /// Runs an agent without a cluster while `visitor` calls its API, to train the build's AOT
+    /// cache. Needs no root, and changes nothing but the directories of `config`.
     public static void rehearse(AgentConfig config, Runnable visitor) throws IOException {
         Logs.configure(false);
         run(config, KernelTunnel.open(config.interfaceName()), visitor::run);
     }
 
-    /// What goes on while the agent runs.
-    private interface Visit<E extends Exception> {
+    /// Runs once the agent is ready. The agent stops when it returns.
+    private interface Work<E extends Exception> {
         void run() throws E;
     }
 
-    /// The kernel's WireGuard if it has one, unless the configuration demands a kind.
+    /// The kernel's WireGuard if it has one, unless the configuration selects an implementation.
     private static Tunnel tunnel(AgentConfig config) throws IOException {
         Tunnel userspace =
                 new UserspaceTunnel(
@@ -192,26 +192,26 @@ public final class Agent {
         return directory;
     }
 
-    /// Returns a latch that opens when the process is told to end. The process then waits for
-    /// `ended`.
-    private static CountDownLatch onShutdown(CountDownLatch ended) {
+    /// Returns a latch that opens when the process is signalled to stop. The process then waits for
+    /// `stopped`.
+    private static CountDownLatch onShutdown(CountDownLatch stopped) {
         CountDownLatch shutdown = new CountDownLatch(1);
         Runnable hook =
                 () -> {
                     shutdown.countDown();
-                    waitFor(ended);
+                    waitFor(stopped);
                 };
         Runtime.getRuntime().addShutdownHook(new Thread(hook, "shutdown"));
         return shutdown;
     }
 
-    private static void waitFor(CountDownLatch ended) {
+    private static void waitFor(CountDownLatch stopped) {
         try {
-            if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+            if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
                 LOG.log(Level.WARNING, "agent did not stop in time");
             }
         } catch (InterruptedException _) {
-            // The process is ending; nobody can interrupt a shutdown hook.
+            // The process is exiting, and nothing interrupts a shutdown hook.
         }
     }
 }

@@ -10,7 +10,7 @@ public final class Eventually {
     private static final long TIMEOUT_NANOS =
             TimeUnit.SECONDS.toNanos(Long.getLong("warren.patience", 90));
 
-    /// 200 ms by default. With a longer patience, for slow machines, the pause grows too.
+    /// 200 ms by default. It grows with the timeout, which slow machines raise.
     private static final long PAUSE_NANOS = TIMEOUT_NANOS / 450;
 
     public interface Condition {

@@ -9,9 +9,9 @@ import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.Status;
 
-/// What the API can ask of a machine, whether or not it is a node. Called on any thread, also
-/// concurrently. Every method may block. It throws [warren.control.RefusedException] for a refusal,
-/// and any other [IOException] if something failed.
+/// The API operations that work whether or not this host belongs to a cluster. Called on any
+/// thread, also concurrently. Every method may block. It throws [warren.control.RefusedException]
+/// for a refusal, and any other [IOException] if something failed.
 public interface AgentApi {
     Membership init(InitRequest request) throws IOException;
 
@@ -24,18 +24,18 @@ public interface AgentApi {
     /// In the Prometheus text format.
     MetricsRoute.Body metrics() throws IOException;
 
-    /// Checks this machine, whether or not it is a node.
+    /// Runs the diagnostic checks of this host.
     default Explanation doctor() throws IOException {
         return node().doctor();
     }
 
-    /// Answers a call of the CNI plugin. Refusals and failures are answers too.
+    /// Handles a call of the CNI plugin. Errors are returned in the response, not thrown.
     ///
     /// @param request as the plugin's launcher sends it
     CniResponse cni(byte[] request);
 
-    /// The node that this machine is.
+    /// The API of this host's node.
     ///
-    /// @throws warren.control.RefusedException if it belongs to no cluster
+    /// @throws warren.control.RefusedException if the host belongs to no cluster
     NodeApi node() throws IOException;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.api;
 
-/// What the CNI plugin prints, and how it ends.
+/// The output and exit status of the CNI plugin.
 ///
-/// @param isDone whether it ends with success
-/// @param json empty where there is nothing to say
+/// @param isDone whether the plugin exits successfully
+/// @param json the output; empty if there is none
 public record CniResponse(boolean isDone, String json) {}

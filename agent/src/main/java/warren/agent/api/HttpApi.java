@@ -29,7 +29,7 @@ import warren.control.RevokeRequest;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 
-/// What the agent answers on its own socket.
+/// The routes of the API on the agent's Unix socket.
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
 
@@ -39,7 +39,8 @@ public final class HttpApi {
         this.agent = agent;
     }
 
-    /// Starts to answer. The caller holds the node's lock, and the directory is private.
+    /// Starts the server. The caller must hold the agent's lock, and the socket's directory must be
+    /// private.
     public static JsonServer start(
             AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock) throws IOException {
         return JsonServer.start(socket, new HttpApi(agent)::route, restoreLock);

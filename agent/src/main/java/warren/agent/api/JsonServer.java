@@ -68,9 +68,9 @@ public final class JsonServer implements AutoCloseable {
         this.server = listen();
     }
 
-    /// Starts to answer. A socket that is there is stale and is replaced: only one agent runs. Its
-    /// directory must be private: between binding and the change of mode here, only the directory
-    /// protects the socket.
+    /// Starts the server. An existing socket is stale, because only one agent runs, and is
+    /// replaced. The directory must be private: it alone protects the socket between bind and
+    /// chmod.
     public static JsonServer start(Path socket, Consumer<HttpRouting.Builder> routing)
             throws IOException {
         return start(socket, routing, () -> {});
@@ -167,13 +167,13 @@ public final class JsonServer implements AutoCloseable {
         }
     }
 
-    /// One answer a connection: who reads to the end gets there.
+    /// Sends the response and closes the connection, for clients that read until end of file.
     public static void send(ServerResponse response, int status, byte[] json) {
         response.status(Status.create(status))
                 .header(HeaderNames.CONTENT_TYPE, "application/json")
                 .header(HeaderValues.CONNECTION_CLOSE)
                 .send(json);
-        // The header alone does not have the server close it.
+        // The header alone does not make Helidon close the connection.
         throw new CloseConnectionException("answered");
     }
 }

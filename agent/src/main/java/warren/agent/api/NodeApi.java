@@ -28,8 +28,8 @@ import warren.control.Trust;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 
-/// What the API can ask of a node that belongs to a cluster. The rules of [AgentApi] for
-/// threads and exceptions apply.
+/// The API operations of a node that belongs to a cluster. The rules of [AgentApi] for threads and
+/// exceptions apply.
 public interface NodeApi {
     Token token() throws IOException;
 
@@ -37,7 +37,7 @@ public interface NodeApi {
 
     List<LaggingNode> laggingNodes() throws IOException;
 
-    /// Creates a new cluster secret. The nodes then pass it on by themselves.
+    /// Creates a new cluster secret. The nodes then distribute it automatically.
     SecretStatus rotate() throws IOException;
 
     KeyStatus key() throws IOException;
@@ -60,7 +60,7 @@ public interface NodeApi {
 
     List<PeerStatus> peers() throws IOException;
 
-    /// Explains why one place reaches another, or does not.
+    /// Explains why one node or container can or cannot reach another.
     Explanation why(WhyRequest request) throws IOException;
 
     /// Asks nodes for their paths.
@@ -81,10 +81,10 @@ public interface NodeApi {
 
     Detachment detach(DetachRequest request) throws IOException;
 
-    /// Gives Docker the network, or takes it back.
+    /// Enables or disables the Docker integration.
     DockerNetwork docker(boolean enabled) throws IOException;
 
-    /// Gives the runtimes that use CNI the network, or takes it back.
+    /// Enables or disables the CNI plugin.
     CniSetup cni(boolean enabled) throws IOException;
 
     NetworkApi networks();
@@ -93,6 +93,6 @@ public interface NodeApi {
 
     Endpoints endpoints();
 
-    /// Saves and advertises other endpoints.
+    /// Changes the endpoints that this node advertises, and saves them.
     Endpoints endpoints(EndpointRequest request) throws IOException;
 }

@@ -14,19 +14,20 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.cni.CniException.Code;
 import warren.control.MalformedJsonException;
 
-/// One call of a container runtime: the variables `CNI_*` and the configuration. Immutable.
+/// One call from a container runtime: the `CNI_*` variables and the network configuration.
+/// Immutable.
 ///
 /// @param configuration a JSON object
 record CniCall(Map<String, String> variables, JsonNode configuration) {
-    /// Those of the specification that the plugin speaks, the oldest first.
+    /// The supported versions of the specification, oldest first.
     static final List<String> VERSIONS = List.of("0.3.1", "0.4.0", "1.0.0", "1.1.0");
 
-    /// For the names of networks and containers.
+    /// The syntax of network names and container IDs.
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_.-]*";
 
     private static final String INTERFACE = "(?![.]{1,2}$)[^/:\\s]{1,15}";
 
-    /// `VERSION` is missing: the launcher answers it.
+    /// `VERSION` is omitted because the launcher handles it.
     enum Command {
         ADD("0.3.1"),
         DEL("0.3.1"),
@@ -34,7 +35,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         STATUS("1.1.0"),
         GC("1.1.0");
 
-        /// The version that brought it.
+        /// The version of the specification that introduced the command.
         private final String since;
 
         Command(String since) {
@@ -51,8 +52,8 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         }
     }
 
-    /// Takes apart what the launcher sends: `NAME=VALUE` for each variable, an empty one, and what
-    /// the runtime wrote to it, separated by zero bytes.
+    /// Parses the launcher's request: `NAME=VALUE` for each variable, an empty field, and the
+    /// plugin's standard input, separated by NUL bytes.
     static CniCall parse(byte[] request) throws CniException {
         Map<String, String> variables = new HashMap<>();
         int at = 0;
@@ -97,7 +98,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         return variables.getOrDefault(name, "");
     }
 
-    /// The version that the runtime speaks; the newest if that is unknown.
+    /// The requested version; the newest if that is missing or unsupported.
     String version() {
         String version = configuration.path("cniVersion").stringValue("");
         return VERSIONS.contains(version) ? version : VERSIONS.getLast();
@@ -123,7 +124,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         return variable("CNI_IFNAME");
     }
 
-    /// What is asked for, once everything is there that it needs.
+    /// Returns the command after validating its variables, the network name and the version.
     Command command() throws CniException {
         Command command = named(variable("CNI_COMMAND"));
         requireVariables(command);
@@ -158,15 +159,18 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
                     command + " needs " + String.join(" and ", missing),
                     "the container runtime has to set it");
         }
-        requireForm(command, "CNI_CONTAINERID", NAME, "letters, digits and _.-");
-        requireForm(command, "CNI_IFNAME", INTERFACE, "at most 15 characters, none of them / or :");
+        requireSyntax(command, "CNI_CONTAINERID", NAME, "letters, digits and _.-");
+        requireSyntax(
+                command, "CNI_IFNAME", INTERFACE, "at most 15 characters, none of them / or :");
     }
 
-    private void requireForm(Command command, String name, String form, String words)
+    private void requireSyntax(Command command, String name, String pattern, String expected)
             throws CniException {
-        if (command.required().contains(name) && !variable(name).matches(form)) {
+        if (command.required().contains(name) && !variable(name).matches(pattern)) {
             throw new CniException(
-                    Code.VARIABLES, name + " cannot be \"" + variable(name) + "\"", "use " + words);
+                    Code.VARIABLES,
+                    name + " cannot be \"" + variable(name) + "\"",
+                    "use " + expected);
         }
     }
 
@@ -188,7 +192,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         }
     }
 
-    /// The value of one of the pairs in `CNI_ARGS`; null if it is not there.
+    /// The value of a key in `CNI_ARGS`; null if it is absent.
     @Nullable String argument(String name) throws CniException {
         String found = null;
         for (String pair : variable("CNI_ARGS").split(";", -1)) {

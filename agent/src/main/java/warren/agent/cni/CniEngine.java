@@ -16,7 +16,7 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.control.CniSetup;
 import warren.control.Finding;
 
-/// This machine's runtimes that use CNI, once a user has enabled them. Thread-safe.
+/// Enables and disables the CNI plugin on this host, and checks its installation. Thread-safe.
 public final class CniEngine {
     private static final Logger LOG = System.getLogger(CniEngine.class.getName());
 
@@ -59,7 +59,7 @@ public final class CniEngine {
             }
             Finding missing = ProblemCode.CNI_FILES_MISSING.of(problem, "install the files again");
             return List.of(missing.withCommand("warren cni enable"));
-        } catch (IOException _) { // nothing was observed, and the state directory has its own check
+        } catch (IOException _) { // unknown; the state directory has its own check
             return List.of();
         }
     }
@@ -89,7 +89,7 @@ public final class CniEngine {
         return removed;
     }
 
-    /// Before the node leaves its cluster, whoever uses the network.
+    /// Call before the node leaves its cluster. Uninstalls even if containers use the network.
     public void leave() throws IOException {
         uninstall(files);
     }

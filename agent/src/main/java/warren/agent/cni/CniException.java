@@ -4,7 +4,7 @@ package warren.agent.cni;
 import org.jspecify.annotations.Nullable;
 import warren.control.Problem;
 
-/// A call that gets an error for its answer.
+/// An error to return to the container runtime.
 final class CniException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -20,8 +20,7 @@ final class CniException extends Exception {
         TRY_LATER(11),
         UNAVAILABLE(50),
         UNAVAILABLE_AND_LIMITED(51),
-        /// The first of those that are free for plugins: something in the container is not as it
-        /// has to be.
+        /// The first plugin-specific code: the container's network is in an unexpected state.
         CONTAINER(100);
 
         final int number;
@@ -34,7 +33,7 @@ final class CniException extends Exception {
     private final Code code;
     private final @Nullable String details;
 
-    /// @param message what is wrong, on what
+    /// @param message what is wrong, and with which object
     /// @param details what to do; null if there is no better advice
     CniException(Code code, String message, @Nullable String details) {
         super(message);

@@ -17,10 +17,10 @@ import warren.control.CniSetup;
 import warren.control.Problem;
 import warren.control.RefusedException;
 
-/// What container runtimes look for on a machine: a network configuration, and the plugins that it
-/// names. Netavark needs only the plugin.
+/// Installs the files that container runtimes look for: a network configuration, and the plugins
+/// that it names. Netavark needs only the plugin.
 final class CniInstallation {
-    /// Of the network, and of the plugin.
+    /// The name of both the network and the plugin.
     private static final String NAME = "warren";
 
     private static final String CONFIGURATION = "etc/cni/net.d/10-warren.conflist";
@@ -28,7 +28,7 @@ final class CniInstallation {
     /// Where Podman's netavark looks for plugins first. Few systems have it.
     private static final String NETAVARK = "usr/local/libexec/netavark";
 
-    /// The capability of each plugin that is called after ours, where it is installed.
+    /// A plugin that runs after Warren's if it is installed, and the capability that it provides.
     private record Chained(String plugin, String capability) {}
 
     private static final List<Chained> CHAINED =
@@ -37,16 +37,16 @@ final class CniInstallation {
     private final Path root;
     private final PluginDirectories directories;
 
-    /// @param root of the machine's files
+    /// @param root the root of the host's file system
     CniInstallation(Path root) {
         this.root = root;
         this.directories =
                 new PluginDirectories(root, NAME, CHAINED.stream().map(Chained::plugin).toList());
     }
 
-    /// Installs it, or brings it up to date.
+    /// Installs or updates the plugin and its configuration.
     ///
-    /// @param launcher the plugin's, see `packaging/cni`
+    /// @param launcher the plugin's executable, see `packaging/cni`
     CniSetup install(Path launcher) throws IOException {
         if (!Files.isExecutable(launcher)) {
             throw new RefusedException(
@@ -62,7 +62,7 @@ final class CniInstallation {
         }
         directories.link(launcher);
         Path netavark = root.resolve(NETAVARK);
-        boolean _ = netavark.toFile().mkdirs(); // not where `/usr` is read-only
+        boolean _ = netavark.toFile().mkdirs(); // fails if `/usr` is read-only
         if (Files.isWritable(netavark)) {
             PluginDirectories.replaceLink(netavark.resolve(NAME), launcher);
         }
@@ -110,7 +110,8 @@ final class CniInstallation {
         }
     }
 
-    /// Removes what [#install] made, except `/etc/cni/net.d`: containerd exits if that is deleted.
+    /// Removes what [#install] created, except `/etc/cni/net.d`: containerd exits if that is
+    /// deleted.
     CniSetup remove() throws IOException {
         Files.deleteIfExists(root.resolve(CONFIGURATION));
         Files.deleteIfExists(root.resolve(NETAVARK).resolve(NAME));

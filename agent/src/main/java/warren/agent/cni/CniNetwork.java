@@ -20,11 +20,11 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
-/// The node's network, as CNI operates it. Thread-safe.
+/// Implements the CNI commands for this node. Thread-safe.
 ///
-/// Several configurations may lead here, each a network to the runtime. So a container's key is
-/// made of its network, its id and its interface. It lives as long as its network namespace, also
-/// where its `DEL` never arrives.
+/// Several configurations may use this plugin, and the runtime treats each as a network. So an
+/// attachment's key consists of the network name, container ID and interface name. An attachment
+/// lasts as long as its network namespace, even if its `DEL` never arrives.
 public final class CniNetwork {
     private static final Logger LOG = System.getLogger(CniNetwork.class.getName());
 
@@ -38,7 +38,7 @@ public final class CniNetwork {
         this.attachments = attachments;
     }
 
-    /// What the keys of a network's containers begin with.
+    /// The common prefix of the keys of a network's containers.
     private static String prefix(CniCall call) {
         return KEY + call.network() + "/";
     }
@@ -59,7 +59,7 @@ public final class CniNetwork {
     }
 
     ObjectNode add(CniCall call) throws CniException, IOException {
-        CniOptions desiredPeers = CniOptions.of(call, cluster);
+        CniOptions options = CniOptions.of(call, cluster);
         String key = key(call);
         requireUsable(call, key);
         if (attachments.isAttached(key)) {
@@ -70,11 +70,11 @@ public final class CniNetwork {
                     "the container runtime has to DEL it first");
         }
         Path netns = Path.of(call.netns());
-        IpAddress ipv4 = reserve(key, netns, desiredPeers);
+        IpAddress ipv4 = reserve(key, netns, options);
         IpAddress ipv6 = NodeAddress.container(cluster.id(), ipv4);
         try {
             ContainerLink link =
-                    attachments.attachLink(key, desiredPeers.names(), netns, call.ifname(), ipv4);
+                    attachments.attachLink(key, options.names(), netns, call.ifname(), ipv4);
             return CniResult.of(call, link, List.of(ipv4, ipv6));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());
@@ -100,13 +100,13 @@ public final class CniNetwork {
         }
     }
 
-    private IpAddress reserve(String key, Path netns, CniOptions desiredPeers)
+    private IpAddress reserve(String key, Path netns, CniOptions options)
             throws CniException, IOException {
         try {
-            return attachments.reserve(key, netns, desiredPeers.address());
+            return attachments.reserve(key, netns, options.address());
         } catch (RefusedException e) {
             requireNamespace(netns);
-            // Anything else may go: containers end, tunnels start.
+            // Other causes may be temporary: a container may exit, or the tunnel come up.
             throw new CniException(Code.TRY_LATER, e.problem());
         } catch (IOException e) {
             throw new CniException(
@@ -116,7 +116,7 @@ public final class CniNetwork {
         }
     }
 
-    /// Refuses in CNI's words a path that leads to no container.
+    /// Throws a CNI error unless the path is a container's network namespace.
     private void requireNamespace(Path netns) throws CniException, IOException {
         try {
             attachments.requireNamespace(netns);
@@ -126,7 +126,7 @@ public final class CniNetwork {
         }
     }
 
-    /// Never fails. What cannot be removed now goes with the container's namespace.
+    /// Never fails. What cannot be removed now is removed with the container's namespace.
     void delete(CniCall call) {
         delete(key(call));
     }
@@ -160,7 +160,7 @@ public final class CniNetwork {
         }
     }
 
-    /// Refuses where an `ADD` would fail.
+    /// Throws if an `ADD` would fail.
     void status(CniCall call) throws CniException, IOException {
         CniOptions _ = CniOptions.of(call, cluster);
         try {
@@ -177,7 +177,7 @@ public final class CniNetwork {
 
     /// Removes the containers of a network that its runtime does not list. Without a list it
     /// removes none.
-    void collect(CniCall call) throws CniException, IOException {
+    void collectGarbage(CniCall call) throws CniException, IOException {
         Set<String> known = known(call);
         for (String key : attachments.reserved().keySet()) {
             if (key.startsWith(prefix(call)) && !known.contains(key)) {

@@ -17,11 +17,12 @@ import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// What an `ADD` may ask for besides a network
+/// The optional parameters of an `ADD`
 /// ([conventions](https://github.com/containernetworking/cni/blob/main/CONVENTIONS.md)).
 ///
-/// @param address one, or a separate network for any of its; null for any of the common network
-/// @param names its DNS names
+/// @param address the requested address, or an isolated subnet for any address in it; null for any
+///     address of the default network
+/// @param names the container's DNS names
 record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
     private static final String ONE_ADDRESS =
             "request one IPv4 address of the overlay network; the IPv6 address is derived from it";
@@ -53,7 +54,7 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
                 pod == null || pod.isEmpty() ? call.container() : pod, aliases, network);
     }
 
-    /// The network of the configuration: a separate one where it names a subnet.
+    /// The isolated network that the configuration's `subnet` names, or else the default one.
     private static ContainerNetwork network(CniCall call, OverlayNetwork overlay)
             throws CniException {
         JsonNode subnet = call.configuration().path("subnet");
@@ -67,7 +68,7 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
                 return network;
             }
         } catch (IllegalArgumentException _) {
-            // Said below, together with what is none of the networks.
+            // Reported below, like a valid subnet that is not a Warren network.
         }
         throw new CniException(
                 Code.CONFIGURATION, "subnet: " + subnet + " is no network", overlay.networks());
@@ -85,12 +86,12 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
         }
     }
 
-    /// From the first place that names one: the capability `ips`, `args`, and at last `CNI_ARGS`.
+    /// The requested address. In order of precedence: the capability `ips`, `args`, `CNI_ARGS`.
     private static @Nullable IpAddress address(CniCall call, ClusterId cluster)
             throws CniException {
         String argument = call.argument("IP");
-        for (String place : List.of("/runtimeConfig/ips", "/args/cni/ips")) {
-            JsonNode ips = call.configuration().at(place);
+        for (String source : List.of("/runtimeConfig/ips", "/args/cni/ips")) {
+            JsonNode ips = call.configuration().at(source);
             List<String> listed = ips.valueStream().map(ip -> ip.stringValue("")).toList();
             if (!listed.isEmpty()) {
                 return ipv4Of(listed, cluster, Code.CONFIGURATION, "ips: ");
@@ -104,16 +105,16 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
     /// The one IPv4 address of a request. The request may repeat it and add the IPv6 address that
     /// is derived from it, as `podman network reload` and checkpoint restore do.
     private static IpAddress ipv4Of(
-            List<String> requested, ClusterId cluster, Code code, String place)
+            List<String> requested, ClusterId cluster, Code code, String source)
             throws CniException {
         Set<IpAddress> addresses = new LinkedHashSet<>();
         for (String text : requested) {
-            addresses.add(parse(code, place, text));
+            addresses.add(parse(code, source, text));
         }
         String all = String.join(", ", requested);
         List<IpAddress> ipv4 = addresses.stream().filter(IpAddress::isV4).toList();
         if (ipv4.isEmpty()) {
-            throw new CniException(code, place + all + " has no IPv4 address", ONE_ADDRESS);
+            throw new CniException(code, source + all + " has no IPv4 address", ONE_ADDRESS);
         }
         if (ipv4.size() > 1) {
             throw new CniException(code, "asked for several addresses: " + all, ONE_ADDRESS);
@@ -124,7 +125,7 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
                 throw new CniException(
                         code,
                         "%sthe IPv6 address of %s is %s, not %s"
-                                .formatted(place, ipv4.getFirst(), derived, address),
+                                .formatted(source, ipv4.getFirst(), derived, address),
                         ONE_ADDRESS);
             }
         }
@@ -132,11 +133,11 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
     }
 
     /// @param text an address; a prefix length is ignored
-    private static IpAddress parse(Code code, String place, String text) throws CniException {
+    private static IpAddress parse(Code code, String source, String text) throws CniException {
         try {
             return IpAddress.parse(text.replaceFirst("/[0-9]+$", ""));
         } catch (IllegalArgumentException _) {
-            throw new CniException(code, place + text + " is not an IP address", ONE_ADDRESS);
+            throw new CniException(code, source + text + " is not an IP address", ONE_ADDRESS);
         }
     }
 }

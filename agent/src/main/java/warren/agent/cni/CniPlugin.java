@@ -12,16 +12,16 @@ import warren.agent.cni.CniException.Code;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
 
-/// Answers the calls of container runtimes, also while this machine is no node. Thread-safe.
+/// Handles calls from container runtimes, even while this host belongs to no cluster. Thread-safe.
 public final class CniPlugin {
     private static final Logger LOG = System.getLogger(CniPlugin.class.getName());
 
     private final Source source;
     private final Netavark netavark = new Netavark(this::answer);
 
-    /// Where this machine's network for containers is.
+    /// Supplies the network of the running node.
     public interface Source {
-        /// @throws RefusedException if it belongs to no cluster
+        /// @throws RefusedException if the host belongs to no cluster
         CniNetwork network() throws RefusedException;
     }
 
@@ -50,7 +50,7 @@ public final class CniPlugin {
         }
     }
 
-    /// What to print; empty for nothing.
+    /// Returns the plugin's output; empty if there is none.
     private String run(Command command, CniCall call) throws CniException, IOException {
         switch (command) {
             case ADD -> {
@@ -59,7 +59,7 @@ public final class CniPlugin {
             case DEL -> delete(call);
             case CHECK -> network(Code.UNKNOWN_CONTAINER).check(call);
             case STATUS -> network(Code.UNAVAILABLE).status(call);
-            case GC -> network(Code.TRY_LATER).collect(call);
+            case GC -> network(Code.TRY_LATER).collectGarbage(call);
         }
         return "";
     }
@@ -76,8 +76,8 @@ public final class CniPlugin {
         try {
             source.network().delete(call);
         } catch (RefusedException _) {
-            // Who belongs to no cluster has no containers. Those of a node that cannot run now are
-            // removed once it can, and their namespaces are gone.
+            // A host outside a cluster has no containers. A node that cannot run now removes its
+            // containers once it runs again and their namespaces are gone.
         }
     }
 

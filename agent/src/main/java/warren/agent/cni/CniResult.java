@@ -17,7 +17,7 @@ import warren.net.IpAddress;
 final class CniResult {
     private CniResult() {}
 
-    /// What `ADD` answers. It adds to the result of plugins that were called before.
+    /// Builds the result of `ADD`, extending that of earlier plugins in the chain.
     ///
     /// @param addresses of the container, IPv4 and IPv6
     static ObjectNode of(CniCall call, ContainerLink link, List<IpAddress> addresses) {
@@ -57,7 +57,7 @@ final class CniResult {
         return result;
     }
 
-    /// Runtimes that write the container's `resolv.conf` take this.
+    /// Runtimes that write the container's `resolv.conf` use these settings.
     private static ObjectNode ownDns() {
         ObjectNode dns = JsonNodeFactory.instance.objectNode();
         dns.putArray("nameservers").add(NodeNetwork.GATEWAY_IPV4.toString());
@@ -69,7 +69,7 @@ final class CniResult {
         return address.isV4() ? NodeNetwork.GATEWAY_IPV4 : NodeNetwork.GATEWAY_IPV6;
     }
 
-    /// Compares what `ADD` answered with what the container has now.
+    /// Compares the result of `ADD` with the container's current state.
     static void check(CniCall call, ContainerLink link) throws CniException {
         JsonNode before = call.configuration().path("prevResult");
         if (!before.isObject()) {
@@ -94,7 +94,7 @@ final class CniResult {
         }
     }
 
-    /// Routes by other gateways are those of other plugins.
+    /// Routes through other gateways belong to other plugins and are not checked.
     private static void requireRoute(CniCall call, ContainerLink link, JsonNode wanted)
             throws CniException {
         String destination = wanted.path("dst").stringValue("");

@@ -12,11 +12,10 @@ import tools.jackson.databind.node.ObjectNode;
 import warren.agent.api.CniResponse;
 import warren.control.text.UserText;
 
-/// Podman's netavark has a
-/// [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of its own. Each
-/// subcommand has the meaning of a call of CNI, and is answered by that.
+/// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
+/// Podman's netavark by translating each subcommand into the equivalent CNI call.
 final class Netavark {
-    /// Of a separate network, among the options that Podman keeps and passes on.
+    /// The network option that holds an isolated subnet. Podman stores it and passes it back.
     private static final String SUBNET = "subnet";
 
     private final Function<CniCall, CniResponse> cni;
@@ -31,13 +30,13 @@ final class Netavark {
         return switch (call.variables().get("CNI_COMMAND")) {
             case "create" -> create(input);
             case "setup" -> setup(input, call.netns());
-            case "teardown" -> ask("DEL", input, call.netns());
+            case "teardown" -> call("DEL", input, call.netns());
             case null, default -> cni.apply(call);
         };
     }
 
-    /// The driver `none` and no subnet keep Podman from choosing addresses itself. It passes on
-    /// those that users ask for.
+    /// With the IPAM driver `none` and no subnet, Podman does not assign addresses itself. It still
+    /// passes on those that users request.
     private CniResponse create(JsonNode input) {
         if (input.path("internal").booleanValue(false) || input.path("subnets").size() > 1) {
             return error("a Warren network cannot be internal or have several subnets");
@@ -50,16 +49,16 @@ final class Netavark {
         network.putArray("subnets");
         network.put("dns_enabled", false).putObject("ipam_options").put("driver", "none");
         CniResponse status =
-                ask("STATUS", JsonNodeFactory.instance.objectNode().set("network", network), "");
+                call("STATUS", JsonNodeFactory.instance.objectNode().set("network", network), "");
         return status.isDone() ? new CniResponse(true, network.toString()) : status;
     }
 
     private CniResponse setup(JsonNode input, String netns) {
-        CniResponse added = ask("ADD", input, netns);
+        CniResponse added = call("ADD", input, netns);
         return added.isDone() ? new CniResponse(true, status(added.json())) : added;
     }
 
-    private CniResponse ask(String command, JsonNode input, String netns) {
+    private CniResponse call(String command, JsonNode input, String netns) {
         JsonNode network = input.path("network");
         JsonNode options = input.path("network_options");
         Map<String, String> variables = new HashMap<>();
@@ -96,7 +95,7 @@ final class Netavark {
     /// @param result of `ADD`
     private static String status(String result) {
         JsonNode added = JsonMapper.shared().readTree(result);
-        JsonNode inside = added.at("/interfaces/1"); // the first is its other end, on the host
+        JsonNode inside = added.at("/interfaces/1"); // the first is the veth's host end
         ObjectNode status = JsonNodeFactory.instance.objectNode();
         status.set("dns_server_ips", added.at("/dns/nameservers"));
         status.set("dns_search_domains", added.at("/dns/search"));

@@ -28,7 +28,8 @@ final class PluginDirectories {
                     "usr/libexec/cni",
                     "usr/lib/cni");
 
-    /// Those that get links if they exist: Fedora's and Debian's containerd use the last two.
+    /// The directories that get links if they exist. Fedora's and Debian's containerd use the last
+    /// two.
     private static final List<String> LINKED = List.of(PRIMARY, "usr/libexec/cni", "usr/lib/cni");
 
     /// Warren spells a link's target `DIRECTORY/./PLUGIN`, to tell its links from an operator's.
@@ -39,7 +40,7 @@ final class PluginDirectories {
     private final String ownPlugin;
     private final List<String> chained;
 
-    /// @param root of the host's files
+    /// @param root the root of the host's file system
     /// @param chained the other plugins that Warren's network uses if they are installed
     PluginDirectories(Path root, String ownPlugin, List<String> chained) {
         this.root = root;

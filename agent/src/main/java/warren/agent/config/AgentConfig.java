@@ -22,11 +22,10 @@ import warren.tunnel.relay.RelayOptions;
 /// @param tunnelPort UDP port of WireGuard on the underlay (`port`)
 /// @param joinPort TCP port of the join exchange on the underlay (`join-port`); the same on every
 ///     node of a cluster, unless tokens and endpoints say otherwise
-/// @param trusted subnets on which nodes that trust each other do without encryption (`trust`)
+/// @param trusted subnets on which nodes that trust each other skip encryption (`trust`)
 /// @param tunnel the only kind of tunnel to use (`tunnel`); null for the kernel's if it has one,
 ///     else userspace
-/// @param relayMbit the most this node forwards for others, in 10⁶ bits a second; 0 to refuse
-///     (`relay`)
+/// @param relayMbit the rate limit for relaying, in 10⁶ bits per second; 0 disables it (`relay`)
 /// @param served ports, TCP and UDP, that containers reach at the node's own address (`serve`)
 /// @param services the settings for DNS, Docker and key rotation
 public record AgentConfig(

@@ -13,7 +13,7 @@ public final class TrustedSubnet {
 
     private TrustedSubnet() {}
 
-    /// Reads `10.0.0.0/24`.
+    /// Parses a subnet in CIDR notation, such as `10.0.0.0/24`.
     ///
     /// @throws IllegalArgumentException saying what is wrong
     public static IpPrefix parse(String text) {

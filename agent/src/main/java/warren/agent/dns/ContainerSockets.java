@@ -15,7 +15,7 @@ import warren.net.IpAddress;
 
 /// Creates IPv4 sockets in a container's namespace without keeping the namespace open.
 ///
-/// @param id guards against the path leading to another namespace by now
+/// @param id detects that the path now refers to another namespace
 /// @param source the address to bind; null for the kernel's choice
 record ContainerSockets(Path path, NamespaceId id, @Nullable IpAddress source) implements Sockets {
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Handles the cookies (RFC 7873) among a query's EDNS options. Pure.
 ///
-/// A client takes the agent and the upstream servers for one server. Once that has returned a
+/// To a client, the agent and the upstream servers are one server. Once that server has returned a
 /// cookie, c-ares discards responses without one for two minutes. So the agent removes a cookie
 /// that asks for the server's, and no response has one. A client can still get a server cookie
 /// while the agent is stopped. Such a cookie is forwarded, and the agent's own responses echo it.

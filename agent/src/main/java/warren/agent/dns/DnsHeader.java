@@ -24,7 +24,7 @@ public final class DnsHeader {
         return u16(response, 6);
     }
 
-    /// Whether another server may do better.
+    /// Whether the query should be tried on another server.
     static boolean isServerFailure(byte[] response) {
         int code = code(response);
         return code == SERVFAIL || code == NOTIMP || code == REFUSED;

@@ -15,7 +15,7 @@ public interface DnsListeners extends Closeable {
     /// Why containers cannot resolve names, one sentence each.
     List<String> problems();
 
-    /// Why programs on the host cannot, one sentence each.
+    /// Why programs on the host cannot resolve names, one sentence each.
     List<String> hostProblems();
 
     /// Sends a query from inside a container's namespace, as a program there would. Blocks.

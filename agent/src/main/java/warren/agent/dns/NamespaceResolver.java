@@ -95,7 +95,7 @@ final class NamespaceResolver implements Closeable {
             installed = wanted;
             verifiedNanos = nowNanos;
         }
-        // Each time, because a firewall in the container may drop it.
+        // Turns the redirect on. Sent each time, because a firewall in the container may drop it.
         listener.send(new byte[1], port(ContainerDnsRules.UP_PORT));
     }
 
@@ -117,7 +117,7 @@ final class NamespaceResolver implements Closeable {
                 Duration.ofSeconds(3));
     }
 
-    /// Sends new queries around the agent, which is about to stop.
+    /// Makes new queries bypass the agent, which is about to stop.
     void bypass() {
         listener.send(new byte[1], port(ContainerDnsRules.DOWN_PORT));
     }

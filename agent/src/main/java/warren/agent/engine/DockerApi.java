@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// Docker's own API. Thread-safe. Calls block, up to a timeout.
+/// The Docker Engine API. Thread-safe. Calls block, up to a timeout.
 interface DockerApi {
-    /// @param status of HTTP
-    /// @param body missing where there is none
+    /// @param status the HTTP status code
+    /// @param body a missing node if the response has no body
     record Response(int status, JsonNode body) {
-        boolean isDone() {
+        boolean isSuccess() {
             return status / 100 == 2;
         }
 
-        /// Why Docker refused.
+        /// Docker's error message.
         String message() {
             return body.path("message").stringValue("HTTP status " + status);
         }
@@ -35,17 +35,17 @@ interface DockerApi {
     Events events() throws IOException;
 
     /// @param body JSON, or empty
-    /// @return with those parts of Docker's answer that [DockerFields] names
-    Response ask(String method, String path, String body) throws IOException;
+    /// @return the response, with only the fields that [DockerFields] selects
+    Response request(String method, String path, String body) throws IOException;
 
     default Response get(String path) throws IOException {
-        return ask("GET", path, "");
+        return request("GET", path, "");
     }
 
     /// @param what the plural of the listed objects, for the error message
     default JsonNode list(String path, String what) throws IOException {
         Response all = get(path);
-        if (!all.isDone()) {
+        if (!all.isSuccess()) {
             throw new IOException("cannot list Docker's " + what + ": " + all.message());
         }
         return all.body();

@@ -70,7 +70,7 @@ final class DockerClient implements DockerApi {
     }
 
     @Override
-    public Response ask(String method, String path, String body) throws IOException {
+    public Response request(String method, String path, String body) throws IOException {
         UnixHttp http = connect();
         try (http) {
             UnixHttp.Response response =

@@ -31,12 +31,12 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
 import warren.control.Finding;
 
-/// This machine's Docker, once a user has enabled it: makes our network there, and serves the
+/// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
 /// driver. Public methods are called from any thread.
 public final class DockerEngine implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DockerEngine.class.getName());
 
-    /// Of the driver, which Docker knows by its socket, and of the network.
+    /// The name of the default network and of the driver, which Docker finds by its socket's name.
     static final String NAME = "warren";
 
     static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
@@ -83,7 +83,7 @@ public final class DockerEngine implements AutoCloseable {
         this.plugin = new DockerPlugin(attachments, cluster, leases, background);
     }
 
-    /// Serves Docker where a user had enabled that.
+    /// Starts the driver if Docker is enabled.
     public void start() throws IOException {
         if (files.isDockerEnabled()) {
             locked(this::serve);
@@ -148,8 +148,8 @@ public final class DockerEngine implements AutoCloseable {
         return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
     }
 
-    /// Without its marker the Docker driver is not served. Docker's containers stay connected, but
-    /// cannot be restarted.
+    /// Without its marker file the Docker driver is not served. Docker's containers stay connected,
+    /// but cannot be restarted.
     public List<Finding> markerProblems(List<Container> attached) {
         Path marker = files.directory().path(NodeFiles.DOCKER);
         // Only Docker attaches containers without identifying their namespace.
@@ -206,9 +206,9 @@ public final class DockerEngine implements AutoCloseable {
                 });
     }
 
-    /// Before the node leaves its cluster.
+    /// Call before the node leaves its cluster.
     ///
-    /// @param force whether to go on where Docker keeps the network
+    /// @param force whether to continue if Docker's networks cannot be removed
     public void leave(boolean force) throws IOException {
         if (!files.isDockerEnabled()) {
             return;
@@ -296,7 +296,7 @@ public final class DockerEngine implements AutoCloseable {
         JsonServer.send(response, 200, answer.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Answers one call of Docker's.
+    /// Handles one driver call from Docker.
     ///
     /// @param method such as `NetworkDriver.Join`
     public String answer(String method, byte[] request) {

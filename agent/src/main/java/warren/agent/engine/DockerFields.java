@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
-/// The fields of Docker's answers that are read. All others are skipped without keeping them: an
-/// image may bring labels and commands of any size.
+/// Selects the fields of Docker's responses that the agent uses. All others are skipped without
+/// buffering, because an image's labels and commands can have any size.
 final class DockerFields extends TokenFilter {
     private static final DockerFields FILTER = new DockerFields();
 
@@ -40,7 +40,7 @@ final class DockerFields extends TokenFilter {
                     "Subnet",
                     "message");
 
-    /// Their fields are called by the names of networks, or by ids.
+    /// Objects whose keys are network names or IDs.
     private static final Set<String> MAPS = Set.of("Containers", "Networks");
 
     private static final TokenFilter ANY =

@@ -99,19 +99,19 @@ final class DockerInventory {
         if (inspecting.add(id)) {
             background.execute(
                     () -> {
-                        DockerApi.Response answer = fetch(id);
-                        loop.execute(() -> inspected(id, answer));
+                        DockerApi.Response response = fetch(id);
+                        loop.execute(() -> inspected(id, response));
                     });
         }
     }
 
     private DockerApi.@Nullable Response fetch(String id) {
         try {
-            DockerApi.Response answer = docker.get("/containers/" + id + "/json");
-            if (!answer.isDone() && answer.status() != 404) {
-                throw new IOException(answer.message());
+            DockerApi.Response response = docker.get("/containers/" + id + "/json");
+            if (!response.isSuccess() && response.status() != 404) {
+                throw new IOException(response.message());
             }
-            return answer;
+            return response;
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
@@ -122,16 +122,16 @@ final class DockerInventory {
         }
     }
 
-    private void inspected(String id, DockerApi.@Nullable Response answer) {
+    private void inspected(String id, DockerApi.@Nullable Response response) {
         inspecting.remove(id);
-        if (answer == null) {
+        if (response == null) {
             failed = true;
-        } else if (answer.isDone()) {
-            containers.put(id, DockerContainer.parse(answer.body()));
+        } else if (response.isSuccess()) {
+            containers.put(id, DockerContainer.parse(response.body()));
         } else {
             containers.remove(id);
         }
-        if (stale.remove(id) && answer != null) {
+        if (stale.remove(id) && response != null) {
             inspect(id);
         }
     }

@@ -34,7 +34,7 @@ final class DockerNetworks {
         this.named = new NamedDockerNetworks(docker, cluster.network());
     }
 
-    /// What the last [#reconcile] left undone, by network name. Any thread.
+    /// The problems of the last [#reconcile], by network name. Any thread.
     Map<String, Finding> problems() {
         return problems;
     }
@@ -77,11 +77,11 @@ final class DockerNetworks {
 
     private void reconcileDefault() throws IOException {
         DockerApi.Response present = network();
-        if (present.isDone() && !subnet(present).equals(cluster.network().toString())) {
+        if (present.isSuccess() && !subnet(present).equals(cluster.network().toString())) {
             remove(NAME); // left over from another cluster
             present = network();
         }
-        if (!present.isDone()) {
+        if (!present.isSuccess()) {
             create();
         }
     }
@@ -101,35 +101,35 @@ final class DockerNetworks {
         replica.reserve(0);
     }
 
-    /// What Docker says of the network; not done where there is none.
+    /// Inspects the default network. The status is 404 if it does not exist.
     private DockerApi.Response network() throws IOException {
-        DockerApi.Response answer = docker.get(NETWORK);
-        if (!answer.isDone() && answer.status() != 404) {
-            throw new IOException("cannot inspect the Docker network: " + answer.message());
+        DockerApi.Response response = docker.get(NETWORK);
+        if (!response.isSuccess() && response.status() != 404) {
+            throw new IOException("cannot inspect the Docker network: " + response.message());
         }
-        if (answer.isDone() && !answer.body().path("Driver").stringValue("").equals(NAME)) {
+        if (response.isSuccess() && !response.body().path("Driver").stringValue("").equals(NAME)) {
             throw new RefusedException(
                     new Problem(
                             "another driver already has a Docker network named " + NAME,
                             "remove it with: docker network rm " + NAME));
         }
-        return answer;
+        return response;
     }
 
     private static String subnet(DockerApi.Response network) {
         return network.body().at("/IPAM/Config/0/Subnet").stringValue("");
     }
 
-    /// With a subnet, because Docker takes `--ip` only then.
+    /// Specifies a subnet, because Docker accepts `--ip` only on networks that have one.
     private void create() throws IOException {
         String request =
                 """
                 {"Name":"%1$s","CheckDuplicate":true,"Driver":"%1$s","IPAM":{"Driver":"%1$s","Config":[{"Subnet":"%2$s"}]}}"""
                         .formatted(NAME, cluster.network());
-        DockerApi.Response made = docker.ask("POST", "/networks/create", request);
-        if (!made.isDone()) {
+        DockerApi.Response created = docker.request("POST", "/networks/create", request);
+        if (!created.isSuccess()) {
 
-            throw new IOException("cannot create the Docker network: " + made.message());
+            throw new IOException("cannot create the Docker network: " + created.message());
         }
     }
 
@@ -141,11 +141,12 @@ final class DockerNetworks {
                         .map(container -> container.path("Name").stringValue("?"))
                         .toList();
         if (!users.isEmpty()) {
-            throw kept(all.path("Name").stringValue("") + " has " + String.join(", ", users));
+            throw cannotRemove(
+                    all.path("Name").stringValue("") + " has " + String.join(", ", users));
         }
     }
 
-    private static RefusedException kept(String why) {
+    private static RefusedException cannotRemove(String why) {
         return new RefusedException(
                 new Problem(
                         "cannot remove a Docker network: " + why,
@@ -153,9 +154,9 @@ final class DockerNetworks {
     }
 
     private void remove(String network) throws IOException {
-        DockerApi.Response removed = docker.ask("DELETE", "/networks/" + network, "");
-        if (!removed.isDone()) {
-            throw kept(removed.message());
+        DockerApi.Response removed = docker.request("DELETE", "/networks/" + network, "");
+        if (!removed.isSuccess()) {
+            throw cannotRemove(removed.message());
         }
     }
 }

@@ -30,16 +30,16 @@ import warren.control.text.UserText;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Docker's network and IPAM driver `warren`: answers the calls of libnetwork's remote drivers
+/// Docker's network and IPAM driver `warren`: implements libnetwork's remote driver protocol
 /// (`libnetwork/docs/remote.md` and `ipam.md` in moby). Thread-safe.
 ///
 /// For a container that starts, Docker asks for an address, creates an endpoint with it, joins the
-/// endpoint to a sandbox, and moves the interface there. It gives everything back when the
+/// endpoint to a sandbox, and moves the interface there. It releases all of these when the
 /// container stops.
 final class DockerPlugin {
     private static final Logger LOG = System.getLogger(DockerPlugin.class.getName());
 
-    /// What the keys of Docker's addresses begin with.
+    /// The prefix of the keys of Docker's addresses.
     private static final String KEY = "(docker) ";
 
     /// As many digits of an id as Docker itself shows.
@@ -73,7 +73,7 @@ final class DockerPlugin {
         this.cluster = cluster;
     }
 
-    /// The key by which the address of an endpoint is held.
+    /// The key under which an endpoint's address is reserved.
     static String key(String endpoint) {
         return KEY + endpoint.substring(0, Math.min(endpoint.length(), ID_LENGTH));
     }
@@ -82,7 +82,7 @@ final class DockerPlugin {
         return key.startsWith(KEY);
     }
 
-    /// Answers one call with JSON, refusals included.
+    /// Handles one call. Errors too are returned as JSON.
     ///
     /// @param method such as `NetworkDriver.Join`
     String answer(String method, byte[] request) {
@@ -95,7 +95,7 @@ final class DockerPlugin {
         }
     }
 
-    /// Network drivers say `Err`, IPAM drivers `Error`.
+    /// The error field is `Err` for network drivers and `Error` for IPAM drivers.
     private static String refusal(String method, String fullReason) {
         String reason = UserText.shorten(fullReason);
         LOG.log(Level.WARNING, "Docker request rejected call={0} reason={1}", method, reason);
@@ -155,7 +155,7 @@ final class DockerPlugin {
     private String requestAddress(JsonNode request) throws IOException {
         String wanted = request.path("Address").stringValue("");
         IpPrefix pool = IpPrefix.parse(request.path("PoolID").stringValue(""));
-        // Which endpoint it is for comes with the next call.
+        // A temporary key: Docker names the endpoint only in the next call.
         String key = key(UUID.randomUUID().toString().replace("-", ""));
         JsonNode options = request.path("Options");
         String type = options.path("RequestAddressType").stringValue("");
@@ -197,7 +197,7 @@ final class DockerPlugin {
                 .orElse(null);
     }
 
-    /// Refuses networks with addresses of Docker's own, which no other node would reach.
+    /// Rejects networks whose addresses Warren does not assign: no other node could reach them.
     private String createNetwork(JsonNode request) {
         for (JsonNode pool : request.path("IPv4Data")) {
             if (!pool.path("AuxAddresses").isEmpty()) {
@@ -249,7 +249,7 @@ final class DockerPlugin {
         return disabled;
     }
 
-    /// Locally administered, and another for each address.
+    /// A locally administered MAC address that is unique to the IP address.
     private static String mac(IpAddress address) {
         return "02:57:" + HexFormat.ofDelimiter(":").formatHex(address.toBytes());
     }
@@ -258,9 +258,9 @@ final class DockerPlugin {
         return key(request.required("EndpointID").stringValue());
     }
 
-    /// Routes to the container's network alone. Without a gateway, Docker gives the container a
-    /// second interface, on `docker_gwbridge`, for everything else and for published ports. There
-    /// the rules hold that Docker and its users have for the way outside.
+    /// Returns routes only to the container's network. Without a gateway, Docker gives the
+    /// container a second interface, on `docker_gwbridge`, for all other traffic and for published
+    /// ports. Docker's and the operator's egress rules apply there.
     private String join(JsonNode request) throws IOException {
         Path sandbox = Path.of(request.required("SandboxKey").stringValue());
         Container container = attachments.handOver(endpoint(request), sandbox);
@@ -312,8 +312,8 @@ final class DockerPlugin {
         return ports;
     }
 
-    /// Docker 28 and later asks after it has configured the interface, and before it starts the
-    /// container's process.
+    /// Docker 28 and later calls this after it has configured the interface, and before it starts
+    /// the container's process.
     private String endpointInfo(JsonNode request) {
         DockerSandbox sandbox = starting.get(key(request.path("EndpointID").stringValue("")));
         if (sandbox != null) {
@@ -335,7 +335,7 @@ final class DockerPlugin {
                 new IpPrefix(middle, all.length() + 2));
     }
 
-    /// The gateway is on the link (type 1), and the prefixes behind it (type 0).
+    /// An on-link route to the gateway (type 1), and routes through it to the prefixes (type 0).
     private static String routes(IpAddress gateway, List<IpPrefix> prefixes) {
         StringBuilder routes =
                 new StringBuilder(

@@ -26,7 +26,7 @@ final class DockerRecovery {
     /// The keys held when the agent started.
     private final Set<String> inherited;
 
-    private boolean hasList;
+    private boolean hasRun;
     private final OrphanTimer addresses = new OrphanTimer(TimeUnit.MINUTES.toNanos(1));
 
     /// Docker asks for a link, then takes minutes to publish a thousand ports, and lists the
@@ -53,13 +53,13 @@ final class DockerRecovery {
         Set<String> linked = attachments.linked();
         held.removeIf(key -> linked.contains(key) && !inherited.contains(key));
         free(addresses.due(held, listed, nowNanos));
-        if (!hasList) {
+        if (!hasRun) {
             held.retainAll(inherited);
             held.removeAll(linked);
             held.removeAll(listed);
             free(held);
-            startAgain(containers);
-            hasList = true;
+            retryRestart(containers);
+            hasRun = true;
         }
     }
 
@@ -70,32 +70,32 @@ final class DockerRecovery {
         }
     }
 
-    /// A Docker that starts without the agent gives up the containers that it should restart.
-    private void startAgain(JsonNode containers) throws IOException {
+    /// If Docker starts before the agent, it fails to restart containers and does not retry.
+    private void retryRestart(JsonNode containers) throws IOException {
         Set<String> networks =
                 docker.networks(DockerEngine.NAME).stream()
                         .map(network -> network.path("Name").stringValue(""))
                         .collect(Collectors.toSet());
         for (JsonNode container : containers) {
             if (container.path("State").stringValue("").equals("exited")) {
-                background.execute(() -> startAgain(container, networks));
+                background.execute(() -> retryRestart(container, networks));
             }
         }
     }
 
-    private void startAgain(JsonNode container, Set<String> networks) {
+    private void retryRestart(JsonNode container, Set<String> networks) {
         String path = "/containers/" + container.path("Id").stringValue("");
         String name = container.at("/Names/0").stringValue("");
         try {
-            if (!isGivenUp(docker.get(path + "/json").body(), networks)) {
+            if (!hasFailedRestart(docker.get(path + "/json").body(), networks)) {
                 return;
             }
-            DockerApi.Response started = docker.ask("POST", path + "/start", "");
+            DockerApi.Response started = docker.request("POST", path + "/start", "");
             LOG.log(
-                    started.isDone() ? Level.INFO : Level.WARNING,
+                    started.isSuccess() ? Level.INFO : Level.WARNING,
                     "retried a failed container restart name={0} result={1}",
                     name,
-                    started.isDone() ? "running" : started.message());
+                    started.isSuccess() ? "running" : started.message());
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
@@ -105,11 +105,12 @@ final class DockerRecovery {
         }
     }
 
-    /// Whether Docker should have started a container again, and had no good answer from us.
+    /// Whether a container has a restart policy, and failed to start because Warren's driver was
+    /// unavailable or returned an error.
     ///
     /// @param container as Docker's `inspect` shows it
-    /// @param networks the names of ours
-    static boolean isGivenUp(JsonNode container, Set<String> networks) {
+    /// @param networks the names of Warren's networks
+    static boolean hasFailedRestart(JsonNode container, Set<String> networks) {
         String policy = container.at("/HostConfig/RestartPolicy/Name").stringValue("");
         String error = container.at("/State/Error").stringValue("");
         return !Set.of("", "no").contains(policy)

@@ -18,7 +18,7 @@ import warren.agent.container.ContainerNames;
 import warren.agent.host.Loop;
 import warren.agent.reconcile.Attachments;
 
-/// The Docker loop's duty: follows events, publishes container names, and schedules resyncs.
+/// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
 /// [#run] is confined to the loop; the other methods are thread-safe.
 final class DockerWatch implements Loop.TimerHandler, Closeable {
     private static final Logger LOG = System.getLogger(DockerWatch.class.getName());
@@ -70,7 +70,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
                         docker, background, this::post, () -> resyncNow = true, this::apply);
     }
 
-    /// The keys of what is held for Docker.
+    /// The keys of the addresses that are reserved for Docker.
     static Set<String> held(Attachments attachments) throws IOException {
         Set<String> keys = new TreeSet<>(attachments.reserved().keySet());
         keys.removeIf(key -> !DockerPlugin.isKey(key));

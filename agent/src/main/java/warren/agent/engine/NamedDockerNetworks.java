@@ -49,8 +49,9 @@ final class NamedDockerNetworks {
         for (LocalNetwork local : list()) {
             boolean isWanted = wanted.stream().anyMatch(local::matches);
             if (!isWanted && local.managed() && table.get(local.name()) != null) {
-                DockerApi.Response removed = docker.ask("DELETE", "/networks/" + local.id(), "");
-                if (removed.isDone() || removed.status() == 404) {
+                DockerApi.Response removed =
+                        docker.request("DELETE", "/networks/" + local.id(), "");
+                if (removed.isSuccess() || removed.status() == 404) {
                     continue;
                 }
                 problems.put(
@@ -106,8 +107,8 @@ final class NamedDockerNetworks {
         request.putObject("Labels").put(LocalNetwork.LABEL, "true");
         ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
         ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
-        DockerApi.Response created = docker.ask("POST", "/networks/create", request.toString());
-        if (created.isDone()) {
+        DockerApi.Response created = docker.request("POST", "/networks/create", request.toString());
+        if (created.isSuccess()) {
             return null;
         }
         return ProblemCode.DOCKER_NETWORK_FAILED.of(

@@ -139,7 +139,7 @@ public final class NamedNetworks implements NetworkApi {
         throw refusal("there is no network named " + name, "see `warren network list`");
     }
 
-    /// Waits for the first sync after a start, so that decisions do not rest on stale data.
+    /// Waits for the first sync after a start, so that decisions are not based on stale data.
     private SubnetUsage usage() throws IOException {
         long start = host.nanoTime();
         try {

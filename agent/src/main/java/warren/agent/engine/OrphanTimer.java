@@ -6,18 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Since when an engine does not list what it holds an address for. Not thread-safe.
+/// Tracks how long each reserved address has had no container in the engine's list. Not
+/// thread-safe.
 final class OrphanTimer {
     private final long timeoutNanos;
     private final Map<String, Long> since = new HashMap<>();
 
-    /// @param timeoutNanos an engine lists a container some time after it has asked for the
-    /// address
+    /// @param timeoutNanos the grace period: an engine lists a container only some time after it
+    ///     has requested the address
     OrphanTimer(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /// Takes in what is held and listed now, and returns the keys to free.
+    /// Returns the held keys that have been unlisted for the whole timeout.
     List<String> due(Collection<String> held, Collection<String> listed, long nowNanos) {
         held.forEach(key -> since.putIfAbsent(key, nowNanos));
         since.keySet().removeIf(key -> !held.contains(key) || listed.contains(key));

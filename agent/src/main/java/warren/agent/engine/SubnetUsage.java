@@ -21,7 +21,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
-/// Who uses the isolated subnets, as far as this node knows at one moment.
+/// A snapshot of what this node knows about the use of the isolated subnets.
 ///
 /// @param names the container names that other nodes publish
 /// @param attached this node's containers

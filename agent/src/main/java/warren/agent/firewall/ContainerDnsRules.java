@@ -16,14 +16,14 @@ import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
 
 /// The nftables table in a container's network namespace that redirects DNS queries to the agent's
-/// socket there, and around it while the agent is down. Immutable.
+/// socket there. While the agent is down, queries bypass it. Immutable.
 ///
 /// The table outlives the agent, so it keeps its own state, in sets that are used as flags. See
 /// `docs/adr/0020-dns-inside-each-container.md`.
 ///
 /// @param servers the addresses whose queries are redirected
 /// @param fallback where queries to the first server go while the agent is down; null to leave them
-/// alone
+///     unchanged
 public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fallback) {
     private static final Logger LOG = System.getLogger(ContainerDnsRules.class.getName());
 

@@ -57,7 +57,7 @@ enum CounterPair {
 
     /// The rule that counts other agents' packets before routing, and so ahead of the host's
     /// reverse path filter. Routing discards packets that arrive before the node has its address,
-    /// which is not the firewall's doing, so the rule needs [NftFeature#FIB] to leave them out.
+    /// which is not a firewall drop, so the rule needs [NftFeature#FIB] to leave them out.
     static String agentBeforeRouting() {
         return AGENT_PACKETS + " fib daddr type local " + AGENT.count("offered");
     }

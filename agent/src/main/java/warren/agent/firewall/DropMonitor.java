@@ -33,7 +33,7 @@ final class DropMonitor {
         generation = loadedAt;
     }
 
-    /// Dates the losses that happen while nobody asks.
+    /// Samples periodically, so that losses between calls of [#findings] get a timestamp.
     synchronized void sampleIfDue(long nowNanos) {
         if (!losses.isEmpty() && nowNanos - sampledNanos < INTERVAL_NANOS) {
             return;

@@ -7,20 +7,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpPrefix;
 
-/// Lets the overlay network through the host's own packet filters. Docker has the chain FORWARD of
-/// iptables drop all that it does not know, and no other table can override that. Which packets may
-/// come and go at all is up to the [NftTable]. Confined to the reconcile loop, except for the
-/// static methods.
+/// Lets overlay traffic through the host's iptables rules. Docker sets the policy of FORWARD to
+/// DROP, and no other table can override a drop. The actual filtering is left to the [NftTable].
+/// Confined to the reconcile loop, except for the static methods.
 public final class HostFirewall {
 
-    /// What FORWARD leads to since the last look; null where that is not certain.
+    /// The rules that were installed at the last check; null if that is unknown.
     private @Nullable List<String> rules;
 
-    /// The rules, as `iptables -S` prints them. From a container to one of another engine's bridges
-    /// that engine's rules decide: it publishes some ports there, and keeps the others shut.
+    /// The rules, as `iptables -S` prints them. Traffic from a container to another engine's bridge
+    /// is left to that engine's rules, which allow published ports and block the others.
     ///
-    /// @param containers the beginning of the names of containers' links
-    /// @param bridges of other engines
+    /// @param containers the name prefix of the containers' links
+    /// @param bridges the bridges of other engines
     public static List<String> rules(String tunnel, String containers, List<String> bridges) {
         String start = "-A " + Iptables.CHAIN;
         List<String> rules = new ArrayList<>();
@@ -32,13 +31,13 @@ public final class HostFirewall {
         return rules;
     }
 
-    /// To be called where somebody may have changed nftables since the last look.
+    /// Call when another program may have changed nftables since the last check.
     void invalidate() {
         rules = null;
     }
 
-    /// Makes the rules hold where the host has any for forwarded packets. Returns at once where
-    /// they do.
+    /// Installs the rules in each iptables chain that filters anything. Returns at once if they are
+    /// known to be installed.
     void open(List<String> wanted) throws IOException {
         if (wanted.equals(rules)) {
             return;
@@ -50,22 +49,23 @@ public final class HostFirewall {
         rules = wanted;
     }
 
-    /// Whether the rules hold in legacy iptables, whose changes nobody is told of: a process of a
-    /// few milliseconds where the host has such tables, else nothing.
+    /// Whether the rules are still installed in legacy iptables, whose changes can only be polled.
+    /// If the host has such tables, this runs a process for a few milliseconds; otherwise it costs
+    /// nothing.
     boolean isInstalledInLegacy() {
         try {
             for (Iptables each : Iptables.legacy()) {
-                if (rules == null || !each.holds(rules)) {
+                if (rules == null || !each.isInstalled(rules)) {
                     rules = null;
                 }
             }
         } catch (IOException _) {
-            rules = null; // the next pass says why
+            rules = null; // the next reconcile pass reports the error
         }
         return rules != null;
     }
 
-    /// Takes them away.
+    /// Removes Warren's chains and the jumps to them.
     static void remove() throws IOException {
         for (Iptables each : Iptables.present()) {
             each.remove();

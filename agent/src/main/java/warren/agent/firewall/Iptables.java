@@ -28,7 +28,8 @@ record Iptables(String program) {
 
     private static final Pattern WORD_WITH_QUOTE = Pattern.compile("\\S*\"\\S*");
 
-    /// A chain of the kernel's that leads first to one of ours, if it judges anything.
+    /// A built-in chain and the Warren chain that its first rule jumps to. The jump is needed only
+    /// if the built-in chain has rules or a DROP policy.
     private record Hook(String builtIn, String ours) {
         String jump() {
             return "-A " + builtIn + " -j " + ours;
@@ -44,11 +45,11 @@ record Iptables(String program) {
     private static final Hook INPUT6 = new Hook("INPUT", NODES_CHAIN);
     private static final Hook OUTPUT6 = new Hook("OUTPUT", NODES_OUT_CHAIN);
 
-    /// Containers may ask this node's resolver. The guard drops what others send there.
+    /// Containers may query this node's resolver. [SpoofingRules] drops queries from elsewhere.
     private static final List<String> DNS_RULES = List.of(dnsRule("udp"), dnsRule("tcp"));
 
-    /// The names of a namespace's legacy tables, one a line; files of the modules `ip_tables` and
-    /// `ip6_tables`.
+    /// Lists a namespace's legacy tables, one per line. These files come from the modules
+    /// `ip_tables` and `ip6_tables`.
     private static final Path LEGACY = Path.of("/proc/thread-self/net/ip_tables_names");
 
     private static final Path LEGACY_IPV6 = Path.of("/proc/thread-self/net/ip6_tables_names");
@@ -58,7 +59,7 @@ record Iptables(String program) {
                 .formatted(INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol);
     }
 
-    /// Those that this host has.
+    /// The tables that exist on this host.
     static List<Iptables> present() throws IOException {
         List<Iptables> all = new ArrayList<>(legacy());
         for (Iptables table :
@@ -112,15 +113,15 @@ record Iptables(String program) {
         return hook.equals(INPUT) ? DNS_RULES : startingWith(all, "-A " + hook.ours + " ");
     }
 
-    /// Whether all that judges anything leads first to our chains.
+    /// Whether each built-in chain that filters jumps first to a Warren chain with these rules.
     ///
     /// @param rules of [#CHAIN], [#NODES_CHAIN] and [#NODES_OUT_CHAIN]
-    boolean holds(List<String> rules) throws IOException {
+    boolean isInstalled(List<String> rules) throws IOException {
         List<String> listed = list();
-        return hooks().stream().allMatch(hook -> holds(hook, wanted(hook, rules), listed));
+        return hooks().stream().allMatch(hook -> isInstalled(hook, wanted(hook, rules), listed));
     }
 
-    private static boolean holds(Hook hook, List<String> rules, List<String> listed) {
+    private static boolean isInstalled(Hook hook, List<String> rules, List<String> listed) {
         List<String> present = startingWith(listed, "-A " + hook.builtIn + " ");
         if (present.isEmpty() && !listed.contains("-P " + hook.builtIn + " DROP")) {
             return true;
@@ -130,18 +131,18 @@ record Iptables(String program) {
                 && startingWith(listed, "-A " + hook.ours + " ").equals(rules);
     }
 
-    /// Makes it hold, in one transaction.
+    /// Installs the missing or outdated chains and jumps in one transaction.
     ///
-    /// @param all as `iptables -S` prints them
+    /// @param all the rules, as `iptables -S` prints them
     void set(List<String> all) throws IOException {
         List<String> listed = list();
         List<String> chains = new ArrayList<>();
         List<String> script = new ArrayList<>();
         for (Hook hook : hooks()) {
             List<String> rules = wanted(hook, all);
-            if (!holds(hook, rules, listed)) {
+            if (!isInstalled(hook, rules, listed)) {
                 chains.add(":" + hook.ours + " - [0:0]");
-                script.addAll(jumpsDeleted(hook, listed));
+                script.addAll(deleteJumps(hook, listed));
                 script.add("-I " + hook.builtIn + " 1 -j " + hook.ours);
                 script.addAll(rules);
             }
@@ -157,7 +158,7 @@ record Iptables(String program) {
         List<String> script = new ArrayList<>();
         for (Hook hook : List.of(FORWARD, INPUT, INPUT6, OUTPUT6)) {
             if (listed.contains("-N " + hook.ours)) {
-                script.addAll(jumpsDeleted(hook, listed));
+                script.addAll(deleteJumps(hook, listed));
                 script.add("-F " + hook.ours);
                 script.add("-X " + hook.ours);
             }
@@ -167,17 +168,17 @@ record Iptables(String program) {
         }
     }
 
-    private static List<String> jumpsDeleted(Hook hook, List<String> listed) {
+    private static List<String> deleteJumps(Hook hook, List<String> listed) {
         return Collections.nCopies(
                 Collections.frequency(listed, hook.jump()), hook.jump().replaceFirst("-A", "-D"));
     }
 
     /// The rules of the chains that matter here. iptables-nft cannot list a table in which any
-    /// chain has a native nftables rule, as Tailscale writes them, so it is then asked chain by
+    /// chain has a native nftables rule, as Tailscale writes them, so it is then listed chain by
     /// chain. An unreadable chain is left alone, and [DropMonitor] reports if it drops packets.
     private List<String> list() throws IOException {
         try {
-            return Tool.run("", installed(), "-w", "-S").lines().toList();
+            return Tool.run("", executable(), "-w", "-S").lines().toList();
         } catch (Tool.ExitException e) {
             if (!program.endsWith("-nft")) {
                 throw e;
@@ -186,7 +187,7 @@ record Iptables(String program) {
         List<String> rules = new ArrayList<>();
         for (String chain : nftChains()) {
             try {
-                Tool.run("", installed(), "-w", "-S", chain).lines().forEach(rules::add);
+                Tool.run("", executable(), "-w", "-S", chain).lines().forEach(rules::add);
             } catch (Tool.ExitException e) {
                 LOG.log(Level.DEBUG, "cannot list chain={0} reason={1}", chain, e.getMessage());
             }
@@ -200,7 +201,7 @@ record Iptables(String program) {
 
     private void restore(List<String> script) throws IOException {
         String text = "*filter\n" + String.join("\n", script) + "\nCOMMIT\n";
-        Tool.run(quoted(text), installed() + "-restore", "-w", "--noflush");
+        Tool.run(quoted(text), executable() + "-restore", "-w", "--noflush");
     }
 
     /// Interface names may contain quotes, which `iptables -S` prints as they are.
@@ -214,7 +215,7 @@ record Iptables(String program) {
     }
 
     /// Distributions that ship one backend may install it only under the plain name.
-    private String installed() throws IOException {
+    private String executable() throws IOException {
         String plain = program.substring(0, program.indexOf('-'));
         Path file = Tool.find(program) == null ? Tool.find(plain) : null;
         if (file == null) {

@@ -36,7 +36,8 @@ final class IsolationRules {
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
     /// a way around isolation. Only connections to published ports cross between the bridge and the
-    /// overlay. A borrowed interface forwards nothing that it did not before.
+    /// overlay. An interface on which Warren enabled forwarding (`borrowed`) forwards no other new
+    /// traffic.
     static void addForwarding(
             NftScript script, NftRuleset.Isolation isolation, List<String> borrowed) {
         script.add(

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
 
-/// The real packet filters, of the namespace that the agent runs in: nftables and iptables.
+/// The [PacketFilter] for nftables and iptables in the agent's network namespace.
 public final class Netfilter implements PacketFilter {
     private final NftTable table;
     private final HostFirewall firewall = new HostFirewall();
     private final DropMonitor monitor = new DropMonitor();
     private List<String> nodeRules = List.of();
 
-    /// @param runDirectory for state that lasts as long as the kernel's
+    /// @param runDirectory for state that, like the kernel's, lasts until a reboot
     public Netfilter(Path runDirectory) {
         table = new NftTable(Nft.SYSTEM, runDirectory.resolve("ruleset"));
     }

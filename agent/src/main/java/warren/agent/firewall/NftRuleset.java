@@ -10,14 +10,14 @@ import warren.agent.kernel.NodeNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The facts from which this node's nftables table is generated. Immutable.
+/// The inputs from which this node's nftables table is generated. Immutable.
 ///
 /// @param tunnel the name of the tunnel's interface
 /// @param overlay the overlay network's two prefixes, first IPv4, then IPv6
 /// @param nodes the prefix of all node addresses
-/// @param containers this node's own
+/// @param containers the source filters of this node's containers
 /// @param borrowed interfaces on which IPv4 forwarding was enabled only for the overlay network
-/// @param ports of path probes
+/// @param ports the ports of the tunnel and of path probes
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
 /// @param served TCP and UDP ports of this node that containers may reach
@@ -34,7 +34,7 @@ public record NftRuleset(
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = 51820;
 
-    /// Of family `inet`.
+    /// The table's name. Its family is `inet`.
     static final String TABLE = "warren";
 
     public NftRuleset {
@@ -49,7 +49,7 @@ public record NftRuleset(
     ///
     /// @param address its IPv4 address on the underlay
     /// @param prefixes the overlay IPv4 addresses it owns; its IPv6 addresses end with the same
-    /// bits
+    ///     bits
     public record VxlanSender(IpAddress address, List<IpPrefix> prefixes) {
         public VxlanSender {
             prefixes = List.copyOf(prefixes);
@@ -87,7 +87,7 @@ public record NftRuleset(
 
     /// The script for `nft -f`.
     ///
-    /// @param missing the features to do without
+    /// @param missing the features that the kernel lacks
     public String text(Set<NftFeature> missing) {
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
@@ -141,7 +141,7 @@ public record NftRuleset(
                 "refuse", count + refuse);
     }
 
-    /// What this ruleset enforces, one line each. A ruleset that enforces all of it can stand in
+    /// What this ruleset enforces, one line each. A ruleset that enforces all of it can substitute
     /// for this one: rules for interfaces that are gone do no harm, and stale probe ports affect
     /// only path discovery.
     Set<String> guarantees() {

@@ -63,12 +63,12 @@ final class NftTable implements AutoCloseable {
     /// @throws IOException with advice; the previous rules may still apply, see [#isIntact]
     @CanIgnoreReturnValue
     boolean set(NftRuleset wanted) throws IOException {
-        boolean disturbed = !isIntact();
-        if (!disturbed && wanted.equals(current)) {
+        boolean changed = !isIntact();
+        if (!changed && wanted.equals(current)) {
             return false;
         }
         try {
-            if (disturbed && isDamaged()) {
+            if (changed && isDamaged()) {
                 LOG.log(Level.INFO, "another program changed the nftables ruleset; restoring it");
             }
             load(wanted);
@@ -84,7 +84,7 @@ final class NftTable implements AutoCloseable {
                             + " and path discovery may fail: "
                             + e.getMessage();
         }
-        return disturbed;
+        return changed;
     }
 
     private void load(NftRuleset wanted) throws IOException {
@@ -136,7 +136,7 @@ final class NftTable implements AutoCloseable {
         return generation;
     }
 
-    /// The features that the loaded rules do without.
+    /// The optional features that the loaded rules omit because the kernel lacks them.
     Set<NftFeature> missing() {
         return missing;
     }

@@ -10,39 +10,40 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
-/// What the agent asks of the host's packet filters: to guard the overlay network, and to let it
-/// through the filters of others. Confined to the reconcile loop, except for [#drops].
+/// Manages the host's packet filters: loads Warren's nftables ruleset, and lets overlay traffic
+/// through other firewalls. Confined to the reconcile loop, except for [#drops].
 public interface PacketFilter extends AutoCloseable {
-    /// Finds out whether this machine can have a guard, and changes nothing.
+    /// Checks that this host can load the ruleset, and changes nothing.
     ///
     /// @return the optional features that its kernel lacks
-    /// @throws IOException with what to do where it cannot
+    /// @throws IOException with advice if it cannot
     @CanIgnoreReturnValue
     Set<NftFeature> checkSupport() throws IOException;
 
-    /// The optional features that the loaded rules do without. Called on any thread.
+    /// The optional features that the loaded rules omit. Called on any thread.
     Set<NftFeature> missing();
 
     /// Why [#applyRuleset] kept the previous rules, which are still safe; null if it did not.
     @Nullable String rejection();
 
-    /// Makes the guard hold. Returns at once where it does.
+    /// Loads the ruleset. Returns at once if it is already loaded.
     ///
-    /// @throws IOException with what to do; the guard before may hold still: see [#isRulesetLoaded]
+    /// @throws IOException with advice; the previous rules may still apply, see [#isRulesetLoaded]
     void applyRuleset(NftRuleset wanted) throws IOException;
 
-    /// Whether the guard set last is in place, and nobody has changed any filter since.
+    /// Whether the last ruleset is loaded, and nothing in nftables has changed since.
     boolean isRulesetLoaded();
 
-    /// Has the host's own filters accept what is forwarded for the overlay network.
+    /// Makes the host's own filters accept forwarded overlay traffic.
     ///
     /// @param rules as `iptables -S` prints them
     void open(List<String> rules) throws IOException;
 
-    /// Whether the rules of [#open] hold in filters whose changes nobody is told of.
+    /// Whether the rules of [#open] are still installed in legacy iptables, whose changes can only
+    /// be polled.
     boolean isOpen();
 
-    /// What this host's packet filters drop although it is needed. Called on any thread.
+    /// Reports required traffic that this host's packet filters drop. Called on any thread.
     List<Finding> drops();
 
     /// The [#drops], and the lack of NAT. Called on any thread.
@@ -56,7 +57,7 @@ public interface PacketFilter extends AutoCloseable {
         return found;
     }
 
-    /// Takes away all that was set.
+    /// Removes all of Warren's rules.
     void remove() throws IOException;
 
     @Override

@@ -10,9 +10,9 @@ import warren.linux.route.Rtnetlink;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The nftables table in a Docker container's namespace that takes its published ports to a server
-/// that listens only on the overlay address, which the container's host name resolves to. Docker
-/// publishes the address of another interface. The table needs no agent. Immutable.
+/// The nftables table in a Docker container's namespace that redirects its published ports to a
+/// server that listens only on the overlay address, which the container's host name resolves to.
+/// Docker publishes the address of another interface. The table needs no agent. Immutable.
 ///
 /// @param address the container's overlay IPv4 address
 /// @param overlay the IPv4 prefix of all networks
@@ -27,8 +27,8 @@ public record PublishedPortRules(IpAddress address, IpPrefix overlay, Set<Port> 
     /// `socket transparent` matches only if there is one.
     ///
     /// A redirected packet that finds no socket either is rejected before conntrack confirms its
-    /// entry. Otherwise a UDP client that started early would stay redirected, and never hear from
-    /// a server on another address. It is forwarded only after `docker network disconnect`.
+    /// entry. Otherwise a UDP client that started early would stay redirected, and never reach a
+    /// server on another address. It is forwarded only after `docker network disconnect`.
     private static final String SCRIPT =
             """
             table ip $table {
@@ -60,8 +60,8 @@ public record PublishedPortRules(IpAddress address, IpPrefix overlay, Set<Port> 
         ports = Set.copyOf(ports);
     }
 
-    /// Loads the table, unless it leads to another address that the container still has: the host
-    /// name resolves to the network that was joined first.
+    /// Loads the table, unless it already redirects to an address that the container still has: the
+    /// host name resolves to the network that was joined first.
     public void install(NetworkNamespace namespace) throws IOException {
         List<String> chains;
         try (Nftables nftables = namespace.run(Nftables::open)) {

@@ -12,7 +12,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Anti-spoofing for VXLAN. A packet with our VNI must come from a trusted node's address, through
-/// the interface that leads there, from a privileged port, and carry a source address that this
+/// the interface that routes to it, from a privileged port, and carry a source address that this
 /// node owns. Other VNIs are left alone: Swarm and flannel use the same port.
 ///
 /// Offsets are in bits from the UDP header (RFC 7348 section 5): the VNI is at 96, the inner
@@ -21,7 +21,7 @@ import warren.net.IpPrefix;
 /// Each sender has a chain, because nft before 1.0.3 cannot put raw payload into a concatenation.
 /// A search tree of chains leads to it, because [NftScript] has no maps.
 final class VxlanRules {
-    /// Of the search tree. The kernel limits the nesting of chains to 16.
+    /// The branching factor of the search tree. The kernel limits the nesting of chains to 16.
     private static final int FAN_OUT = 4;
 
     private VxlanRules() {}

@@ -15,8 +15,7 @@ import warren.net.IpPrefix;
 import warren.net.PeerState;
 
 /// The `wireguard_peer_*` series. With 1000 peers, most of their cost would be the client's
-/// validation and sorting of
-/// labels, so each peer's labels are built once, in sorted order.
+/// validation and sorting of labels, so each peer's labels are built once, in sorted order.
 final class WireguardMetrics {
     private static final Labels IPV4 = Labels.of("family", "IPv4");
     private static final Labels IPV6 = Labels.of("family", "IPv6");

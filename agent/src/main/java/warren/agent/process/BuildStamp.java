@@ -13,13 +13,14 @@ import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
 /// Records which build a running tunnel or relay has, and so decides when to replace it. A process
-/// without a stamp comes from a release that wrote none. One thread, except for [#problem].
+/// without a stamp comes from a release that wrote none. Confined to one thread, except for
+/// [#problem].
 public final class BuildStamp {
     private static final Logger LOG = System.getLogger(BuildStamp.class.getName());
 
     private static final Duration RETRY = Duration.ofMinutes(5);
 
-    /// Tells the running process from any earlier one.
+    /// Distinguishes the running process from any earlier one.
     public interface Instance {
         String identify() throws IOException;
     }

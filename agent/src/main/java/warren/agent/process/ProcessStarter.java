@@ -17,7 +17,7 @@ import warren.tunnel.DetachedProcess;
 /// otherwise as a detached child. Immutable.
 ///
 /// @param launcher the command that runs Warren
-/// @param environment the agent's
+/// @param environment the agent's environment
 public record ProcessStarter(List<String> launcher, Map<String, String> environment) {
     private static final String LOG_LEVEL = "LOG_LEVEL";
     private static final Path UNIT_FILES = Path.of("/run/warren/units");
@@ -46,7 +46,7 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
         }
     }
 
-    /// @param log takes a child's error output; a unit logs to the journal
+    /// @param log receives a child's error output; a unit logs to the journal
     public DetachedProcess startTunnel(String name, Map<String, String> variables, Path log)
             throws IOException {
         return start("tunnel", List.of("wireguard", "-f", name), variables, log);
@@ -60,7 +60,8 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
                 directory.resolve("log"));
     }
 
-    /// Whether this build's unit has started and is still running, whoever started it.
+    /// Whether this build's unit has started and is still running, even if this agent did not start
+    /// it.
     boolean isUnitServing(String role) throws IOException {
         return usesUnits()
                 && UnitProcess.hasReportedAndRuns(Systemctl::run, UNIT_FILES, unit(role));

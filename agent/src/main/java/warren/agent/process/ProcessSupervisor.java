@@ -15,8 +15,8 @@ import warren.control.Finding;
 import warren.tunnel.Standby;
 import warren.tunnel.TunnelStarter;
 
-/// Starts the tunnel's or the relay's process, and a replacement next to one of another build. One
-/// thread, except for the methods that only report.
+/// Starts the tunnel or relay process. If the running one has another build, starts its replacement
+/// alongside it. Confined to one thread, except for the methods that only report.
 public final class ProcessSupervisor {
     private static final Logger LOG = System.getLogger(ProcessSupervisor.class.getName());
 
@@ -27,7 +27,7 @@ public final class ProcessSupervisor {
     /// Set while a new process loads and the outdated one still carries the traffic.
     private volatile @Nullable Standby standby;
 
-    /// @param directory one that both processes can write
+    /// @param directory a directory that both processes can write
     /// @param onCrash receives a line each time that a crashed process is started again
     public ProcessSupervisor(
             BuildStamp stamp,

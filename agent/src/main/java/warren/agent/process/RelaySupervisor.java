@@ -12,7 +12,7 @@ import warren.control.Finding;
 import warren.linux.Processes;
 import warren.tunnel.relay.Relay;
 
-/// Keeps a relay of the agent's build running. One thread, except for [#problem].
+/// Keeps a relay of the agent's build running. Confined to one thread, except for [#problem].
 public final class RelaySupervisor {
     private static final Logger LOG = System.getLogger(RelaySupervisor.class.getName());
 

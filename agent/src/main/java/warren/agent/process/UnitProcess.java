@@ -53,9 +53,9 @@ final class UnitProcess extends Process {
         Files.createFile(output);
         systemctl.call("restart", unit + ".service");
         // If an administrator restarts the unit, there is no predecessor to wait for.
-        Map<String, String> lasting = new TreeMap<>(variables);
-        lasting.remove(Standby.VARIABLE);
-        writeEnvironment(environment, lasting);
+        Map<String, String> persistent = new TreeMap<>(variables);
+        persistent.remove(Standby.VARIABLE);
+        writeEnvironment(environment, persistent);
         return new UnitProcess(systemctl, unit + ".service", output);
     }
 

@@ -78,7 +78,7 @@ class HttpApiTest {
     }
 
     @Test
-    void everyEndpointReachesTheNodeAndComesBack() throws IOException {
+    void everyEndpointRoundTrips() throws IOException {
         ControlClient client = new ControlClient(socket);
         assertEquals("init alpha", client.init(new InitRequest("alpha", null, List.of())).name());
         assertEquals("join T", client.join(new JoinRequest("T", "beta", List.of())).name());
@@ -111,13 +111,13 @@ class HttpApiTest {
     }
 
     @Test
-    void theCniPluginGetsWhatItPrintsAndHowItEnds() throws IOException {
+    void returnsCniOutputAndStatus() throws IOException {
         assertTrue(post("/v1/cni", "").matches("(?s)HTTP/1.1 200 .*\r\n\r\n"));
         assertTrue(post("/v1/cni", "a\0b").matches("(?s)HTTP/1.1 409 .*\r\n\r\na\0b"));
     }
 
     @Test
-    void aRefusalComesBackAsOneLine() {
+    void reportsARefusalInOneLine() {
         node.failure = new RefusedException(new Problem("not now", "later"));
         RefusedException e =
                 assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
@@ -125,7 +125,7 @@ class HttpApiTest {
     }
 
     @Test
-    void anIoErrorComesBackAsOneLine() {
+    void reportsAnIoErrorInOneLine() {
         node.failure = new IOException("the disk is full");
         RefusedException e =
                 assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
@@ -133,7 +133,7 @@ class HttpApiTest {
     }
 
     @Test
-    void malformedRequestsGetAnErrorAndTheServerGoesOn() throws IOException {
+    void survivesMalformedRequests() throws IOException {
         assertTrue(say("GET /nothing HTTP/1.1\r\nHost: x\r\n\r\n").startsWith("HTTP/1.1 404"));
         assertTrue(post("/v1/attach", "{").startsWith("HTTP/1.1 400"));
         assertTrue(post("/v1/attach", "{\"name\":5}").startsWith("HTTP/1.1 400"));
@@ -191,7 +191,7 @@ class HttpApiTest {
         }
     }
 
-    /// A node that answers from a script.
+    /// A node with canned responses.
     private static final class ScriptedNode implements AgentApi, NodeApi {
         private IOException failure;
         private String detached;

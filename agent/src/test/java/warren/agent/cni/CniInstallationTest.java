@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.RefusedException;
 
-/// On a machine whose files are in a temporary directory.
+/// Uses a temporary directory as the root of the file system.
 class CniInstallationTest {
     @TempDir Path root;
     private CniInstallation installation;
@@ -123,7 +123,7 @@ class CniInstallationTest {
     }
 
     @Test
-    void theLinksOfAnEarlierReleaseAreCompletedWithoutWritingTheConfiguration() throws IOException {
+    void updatesOldLinksButNotTheConfiguration() throws IOException {
         enableAsEarlierRelease();
         installation.updateLinks(program("another/installation/cni"));
         assertEquals(List.of("portmap", "warren"), in("opt/cni/bin"));
@@ -133,7 +133,7 @@ class CniInstallationTest {
     }
 
     @Test
-    void pluginsInstalledLaterAreReportedAsHiddenUntilEnabledAgain() throws IOException {
+    void reportsHiddenPluginsUntilReenabled() throws IOException {
         installation.install(launcher);
         assertNull(installation.hiddenDirectory());
         Path bridge = program("usr/lib/cni/bridge");
@@ -157,7 +157,7 @@ class CniInstallationTest {
     }
 
     @Test
-    void everyDirectoryHasAllPluginsThatTheConfigurationNames() throws IOException {
+    void linksChainedPluginsIntoEveryDirectory() throws IOException {
         program("usr/lib/cni/portmap");
         program("usr/lib/cni/tuning");
         assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
@@ -173,7 +173,7 @@ class CniInstallationTest {
     }
 
     @Test
-    void whatWasInstalledIsRemovedAndNothingElse() throws IOException {
+    void removesOnlyWhatItInstalled() throws IOException {
         program("usr/lib/cni/portmap");
         program("opt/cni/bin/bandwidth");
         assertEquals(List.of(), installation.install(launcher).missing());
@@ -186,7 +186,7 @@ class CniInstallationTest {
     }
 
     @Test
-    void aMissingLauncherIsSaidBeforeAnythingChanges() {
+    void aMissingLauncherFailsBeforeAnyChange() {
         Path none = root.resolve("none");
         assertThrows(RefusedException.class, () -> installation.install(none));
         assertFalse(Files.exists(root.resolve("etc")));

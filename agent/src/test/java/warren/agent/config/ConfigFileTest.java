@@ -35,7 +35,7 @@ final class ConfigFileTest {
     private final Random random = new Random(Long.getLong("warren.seed", 1));
 
     @Test
-    void everySpellingMeansTheSameAsTheCleanFile() throws IOException {
+    void acceptsAlternativeSpellings() throws IOException {
         for (int round = 0; round < 300; round++) {
             StringBuilder clean = new StringBuilder();
             StringBuilder saved = new StringBuilder(pick("", "\uFEFF") + "# Büro\n");
@@ -89,7 +89,7 @@ final class ConfigFileTest {
     }
 
     @Test
-    void suggestsTheSettingAfterAnySwapOfNeighbours() {
+    void suggestsTheSettingForTransposedLetters() {
         for (String name : SettingNames.ALL) {
             for (int i = 1; i < name.length(); i++) {
                 String typo =

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TrustedSubnetTest {
     @Test
-    void aLanIsTrustedAsItIsWritten() {
+    void acceptsLanSubnets() {
         assertEquals("10.0.0.0/24", TrustedSubnet.parse("10.0.0.0/24").toString());
     }
 
@@ -26,7 +26,7 @@ class TrustedSubnetTest {
                     0.0.0.0/0, 0.0.0.0/0 is wider than a /16
                     fd00::/64, 'fd00::/64 is not IPv4, which VXLAN needs here'
                     """)
-    void anythingElseIsRefusedWithTheReason(String text, String reason) {
+    void rejectsOtherSubnetsWithAReason(String text, String reason) {
         var e = assertThrows(IllegalArgumentException.class, () -> TrustedSubnet.parse(text));
         assertEquals(reason, e.getMessage());
     }

@@ -177,7 +177,7 @@ class ContainerResolversTest {
     }
 
     @Test
-    void takesOverARunningContainerAndLeavesNothingWhenItIsDetached() throws IOException {
+    void servesARunningContainerAndCleansUpOnDetach() throws IOException {
         assertEquals("NXDOMAIN", resolve("remote"));
         startAgent();
         assertEquals(FROM_AGENT, resolve("remote"));
@@ -195,7 +195,7 @@ class ContainerResolversTest {
     }
 
     @Test
-    void aStoppedAgentIsBypassedWithoutDenyingItsNames() throws IOException {
+    void aStoppedAgentIsBypassedWithoutNxdomain() throws IOException {
         startAgent();
         assertEquals(FROM_AGENT, resolve("remote"));
         agent.close();
@@ -209,7 +209,7 @@ class ContainerResolversTest {
     }
 
     @Test
-    void aDenialIsDroppedDuringARestartAndPassedOnAfterALongOutage() throws IOException {
+    void nxdomainIsDroppedDuringARestartButNotALongOutage() throws IOException {
         startAgent();
         agent.close();
         sh(
@@ -344,7 +344,7 @@ class ContainerResolversTest {
     }
 
     @Test
-    void followsANamespaceThatAppearsLateAndDisappearsUnannounced() throws IOException {
+    void tracksLateAndDeletedNamespaces() throws IOException {
         Path late = directory.resolve("late");
         container =
                 new Container(
@@ -407,7 +407,7 @@ class ContainerResolversTest {
     }
 
     @Test
-    void reportsATakenPortAndLeavesDockerInCharge() throws IOException {
+    void reportsAPortInUseAndKeepsDockersResolver() throws IOException {
         try (var _ = namespace.run(() -> new DatagramSocket(ContainerDnsRules.PORT))) {
             agent.serve(List.of(container));
             assertTrue(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.node.PluginTest;
 
-/// What is made of Docker's list of containers. The machine is in memory.
+/// Recovery from Docker's container list, on an in-memory host.
 class DockerRecoveryTest extends PluginTest {
     private final FakeDocker docker = new FakeDocker();
 
@@ -37,7 +37,7 @@ class DockerRecoveryTest extends PluginTest {
     }
 
     @Test
-    void whatEndedWhileNoAgentRanIsFreed() throws IOException {
+    void releasesAddressesLeakedWhileTheAgentWasDown() throws IOException {
         for (String each : List.of("gone", "linked", "runs")) {
             attachments().reserve(DockerPlugin.key(each), null);
         }
@@ -53,7 +53,7 @@ class DockerRecoveryTest extends PluginTest {
 
     /// Docker publishes its ports first, which may take minutes.
     @Test
-    void aContainerThatStartsKeepsItsLinkUntilDockerListsIt() throws IOException {
+    void anUnlistedStartingContainerKeepsItsLink() throws IOException {
         DockerRecovery recovery = new DockerRecovery(docker, attachments(), Runnable::run);
         docker.containers();
         recovery.run(docker.list(), 0);
@@ -66,19 +66,19 @@ class DockerRecoveryTest extends PluginTest {
     }
 
     @Test
-    void whatDockerGaveUpIsStartedOnceWhateverFails() throws IOException {
+    void retriesEachFailedRestartOnce() throws IOException {
         docker.answers.put(
                 "/networks",
                 """
                 [{"Name":"warren","Driver":"warren"},{"Name":"other","Driver":"bridge"}]""");
-        String given =
+        String failed =
                 """
                 {"State":{"Error":"plugin \\"warren\\" not found"},
                  "HostConfig":{"RestartPolicy":{"Name":"always"}},
                  "NetworkSettings":{"Networks":{"warren":{"EndpointID":""}}}}""";
         docker.answers.put("/containers/a/json", "");
-        docker.answers.put("/containers/b/json", given);
-        docker.answers.put("/containers/c/json", given);
+        docker.answers.put("/containers/b/json", failed);
+        docker.answers.put("/containers/c/json", failed);
         docker.containers(
                 container("a", "exited", ""),
                 container("b", "exited", ""),
@@ -90,7 +90,7 @@ class DockerRecoveryTest extends PluginTest {
     }
 
     @Test
-    void ofWhatDockerSaysOnlyWhatIsReadIsKept() {
+    void skipsUnusedResponseFields() {
         String label = "x".repeat(30_000_000);
         String list =
                 """
@@ -118,25 +118,25 @@ class DockerRecoveryTest extends PluginTest {
                         .isMissingNode());
     }
 
-    /// As Docker 20.10 and 28 say it, with and without a file where the agent had its socket.
+    /// The errors of Docker 20.10 and 28, with and without a stale plugin socket file.
     @Test
-    void aContainerIsGivenUpWhereDockerShouldHaveStartedItAndHadNoGoodAnswer() {
+    void detectsRestartsThatFailedInTheDriver() {
         String dial = "dial unix /run/docker/plugins/warren.sock: connect: connection refused";
-        assertTrue(isGivenUp("always", "plugin \"warren\" not found"));
-        assertTrue(isGivenUp("unless-stopped", dial));
-        assertTrue(isGivenUp("on-failure", "remote: the tunnel is not up yet"));
-        assertFalse(isGivenUp("no", dial));
-        assertFalse(isGivenUp("always", ""));
-        assertFalse(isGivenUp("always", "port is already allocated"));
-        assertFalse(isGivenUp("always", dial, "weave"));
+        assertTrue(hasFailedRestart("always", "plugin \"warren\" not found"));
+        assertTrue(hasFailedRestart("unless-stopped", dial));
+        assertTrue(hasFailedRestart("on-failure", "remote: the tunnel is not up yet"));
+        assertFalse(hasFailedRestart("no", dial));
+        assertFalse(hasFailedRestart("always", ""));
+        assertFalse(hasFailedRestart("always", "port is already allocated"));
+        assertFalse(hasFailedRestart("always", dial, "weave"));
     }
 
-    private static boolean isGivenUp(String policy, String error) {
-        return isGivenUp(policy, error, "blue");
+    private static boolean hasFailedRestart(String policy, String error) {
+        return hasFailedRestart(policy, error, "blue");
     }
 
-    private static boolean isGivenUp(String policy, String error, String network) {
-        return DockerRecovery.isGivenUp(
+    private static boolean hasFailedRestart(String policy, String error, String network) {
+        return DockerRecovery.hasFailedRestart(
                 JsonMapper.shared()
                         .valueToTree(
                                 Map.of(

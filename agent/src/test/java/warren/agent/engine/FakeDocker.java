@@ -54,7 +54,7 @@ final class FakeDocker implements DockerApi {
     }
 
     @Override
-    public Response ask(String method, String path, String body) throws IOException {
+    public Response request(String method, String path, String body) throws IOException {
         if (method.equals("POST")) {
             started.add(path);
         }
@@ -80,6 +80,6 @@ final class FakeDocker implements DockerApi {
     }
 
     JsonNode list() throws IOException {
-        return ask("GET", LIST, "").body();
+        return request("GET", LIST, "").body();
     }
 }

@@ -91,7 +91,7 @@ final class NamedDockerNetworksTest {
         }
 
         @Override
-        public DockerApi.Response ask(String method, String path, String body) {
+        public DockerApi.Response request(String method, String path, String body) {
             if (method.equals("GET")) {
                 return new DockerApi.Response(200, FakeDocker.read(present.toString()));
             }

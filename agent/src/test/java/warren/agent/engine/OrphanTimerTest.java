@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What an engine has not listed for long.
 class OrphanTimerTest {
     @Test
-    void whatIsNotListedForTooLongIsFreed() {
+    void unlistedKeysExpire() {
         OrphanTimer unlisted = new OrphanTimer(100);
         List<String> held = List.of("gone", "starting", "running");
         assertEquals(List.of(), unlisted.due(held, List.of("running"), 5));

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 
-/// Rules in real tables of iptables, in network namespaces of the test's own.
+/// Uses real iptables in private network namespaces.
 @Tag("root")
 class HostFirewallTest {
     private static final List<String> RULES =
@@ -68,7 +68,7 @@ class HostFirewallTest {
                 "vpn meta mark set meta mark & 0xffff04ff | 0x400",
                 "INPUT ct state established accept"
             })
-    void aNativeRuleInAnotherChainDoesNotKeepForwardClosed(String rule) throws IOException {
+    void opensForwardDespiteNativeNftRules(String rule) throws IOException {
         inNamespace(
                 () -> {
                     run("iptables-nft -P FORWARD DROP");
@@ -83,13 +83,15 @@ class HostFirewallTest {
     }
 
     @Test
-    void aQuoteInABridgeNameStaysText() throws IOException {
+    void escapesQuotesInBridgeNames() throws IOException {
         inNamespace(
                 () -> {
                     run("iptables-nft -P FORWARD DROP");
                     List<String> rules = HostFirewall.rules("wg0", "wr", List.of("a\"b\\$1"));
                     new HostFirewall().open(rules);
-                    assertTrue(new Iptables("iptables-nft").holds(rules), run("iptables-nft -S"));
+                    assertTrue(
+                            new Iptables("iptables-nft").isInstalled(rules),
+                            run("iptables-nft -S"));
                 });
     }
 
@@ -109,7 +111,7 @@ class HostFirewallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"iptables-nft", "ip6tables-nft", "iptables-legacy", "ip6tables-legacy"})
-    void forwardLeadsToItsChainFirstWhateverOthersDo(String iptables) throws IOException {
+    void restoresTheJumpAsTheFirstForwardRule(String iptables) throws IOException {
         inNamespace(() -> keepsItsChain(iptables));
     }
 
@@ -131,8 +133,8 @@ class HostFirewallTest {
             assertEquals(opened, run(iptables + " -S"), change);
         }
         run(iptables + " -A FORWARD -j REJECT");
-        run(iptables + " -I FORWARD -j DROP"); // as dockerd puts its own chains first when it
-        // starts
+        // dockerd inserts its own chains first when it starts.
+        run(iptables + " -I FORWARD -j DROP");
         firewall.invalidate();
         firewall.open(RULES);
         List<String> forward = run(iptables + " -S FORWARD").lines().toList();
@@ -144,10 +146,10 @@ class HostFirewallTest {
         assertEquals(before, run(iptables + " -S"));
     }
 
-    /// As ufw sets it.
+    /// ufw sets the INPUT policy to DROP.
     @ParameterizedTest
     @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
-    void aHostThatDropsWhatIsSentToItTakesQuestionsForNames(String iptables) throws IOException {
+    void acceptsDnsDespiteAnInputDropPolicy(String iptables) throws IOException {
         inNamespace(
                 () -> {
                     run(iptables + " -P INPUT DROP");
@@ -181,7 +183,7 @@ class HostFirewallTest {
                     List<String> rules = HostFirewall.nodeRules(Rulesets.FULL.nodes());
                     new HostFirewall().open(rules);
                     assertTrue(run(iptables + " -S").contains("--dport 821:822 -j ACCEPT"));
-                    assertTrue(new Iptables(iptables).holds(rules));
+                    assertTrue(new Iptables(iptables).isInstalled(rules));
                     HostFirewall.remove();
                     assertEquals(before, run(iptables + " -S"));
                 });

@@ -110,9 +110,8 @@ class NftTableTest {
                     nft(damage);
                     assertFalse(table.isIntact());
                     reject("warren");
-                    for (int attempt = 0;
-                            attempt < 2;
-                            attempt++) { // from memory, then from the file
+                    // The expected fingerprint comes from memory first, then from the file.
+                    for (int attempt = 0; attempt < 2; attempt++) {
                         assertThrows(IOException.class, () -> table.set(Rulesets.FULL));
                         assertFalse(table.isIntact());
                     }

@@ -66,7 +66,7 @@ class NftVersionsTest {
     /// its own inner source gets past the table to the closed port.
     @ParameterizedTest
     @EnumSource
-    void tellsAThousandVxlanSendersApart(DebianNft version) {
+    void distinguishesAThousandVxlanSenders(DebianNft version) {
         var senders =
                 IntStream.range(1, 1001)
                         .map(i -> 2 * i)

@@ -14,7 +14,7 @@ import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Which address the table leads to. The parity scenarios send traffic through it.
+/// Checks which address the table redirects to. The parity scenarios send traffic through it.
 @Tag("root")
 class PublishedPortRulesTest {
     @Test

@@ -42,7 +42,7 @@ class UnitProcessTest {
 
     @ParameterizedTest
     @CsvSource({"1, 6, exited with code 6", "2, 6, crashed: SIGABRT", "3, 11, crashed: SIGSEGV"})
-    void reportsHowAUnitEnded(int code, int status, String expected) throws IOException {
+    void reportsTheExitStatus(int code, int status, String expected) throws IOException {
         String shown = "MainPID=0\nExecMainCode=" + code + "\nExecMainStatus=" + status;
         DetachedProcess process =
                 DetachedProcess.of("u", UnitProcess.start(_ -> shown, directory, "u@1", Map.of()));
