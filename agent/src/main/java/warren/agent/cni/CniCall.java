@@ -147,7 +147,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
         throw new CniException(
                 Code.VARIABLES,
                 name.isEmpty() ? "CNI_COMMAND is missing" : "CNI_COMMAND is unknown: " + name,
-                "container runtimes start this program; try `warren attach` by hand");
+                "container runtimes start this program; to attach manually, use `warren attach`");
     }
 
     private void requireVariables(Command command) throws CniException {
@@ -199,7 +199,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
             int equals = pair.indexOf('=');
             if (equals <= 0 && !pair.isEmpty()) {
                 throw new CniException(
-                        Code.VARIABLES, "CNI_ARGS has no pair: " + pair, "write NAME=VALUE");
+                        Code.VARIABLES, "invalid entry in CNI_ARGS: " + pair, "write NAME=VALUE");
             }
             if (equals > 0 && pair.substring(0, equals).equals(name)) {
                 found = pair.substring(equals + 1);

@@ -65,8 +65,8 @@ public final class CniNetwork {
         if (attachments.isAttached(key)) {
             throw new CniException(
                     Code.VARIABLES,
-                    "CNI_CONTAINERID %s has its CNI_IFNAME %s on the network %s already"
-                            .formatted(call.container(), call.ifname(), call.network()),
+                    "container %s is already attached to %s as %s"
+                            .formatted(call.container(), call.network(), call.ifname()),
                     "the container runtime has to DEL it first");
         }
         Path netns = Path.of(call.netns());
@@ -111,7 +111,7 @@ public final class CniNetwork {
         } catch (IOException e) {
             throw new CniException(
                     Code.TRY_LATER,
-                    "no address: " + e.getMessage(),
+                    "cannot reserve an address: " + e.getMessage(),
                     "see `warren status` and the agent's log");
         }
     }
@@ -181,7 +181,10 @@ public final class CniNetwork {
         Set<String> known = known(call);
         for (String key : attachments.reserved().keySet()) {
             if (key.startsWith(prefix(call)) && !known.contains(key)) {
-                LOG.log(Level.INFO, "container unknown to its runtime name={0}", key);
+                LOG.log(
+                        Level.INFO,
+                        "detaching a container that its runtime no longer lists name={0}",
+                        key);
                 delete(key);
             }
         }
@@ -201,7 +204,7 @@ public final class CniNetwork {
             throw new CniException(
                     Code.CONFIGURATION,
                     "cni.dev/valid-attachments is not a list of containerID and ifname: " + valid,
-                    "the container runtime has to name the containers that it keeps");
+                    "the container runtime must list the attachments to keep");
         }
         return known;
     }

@@ -71,7 +71,9 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
             // Reported below, like a valid subnet that is not a Warren network.
         }
         throw new CniException(
-                Code.CONFIGURATION, "subnet: " + subnet + " is no network", overlay.networks());
+                Code.CONFIGURATION,
+                "subnet: " + subnet + " is not a Warren network",
+                overlay.networks());
     }
 
     private static @Nullable IpPrefix requested(

@@ -113,6 +113,6 @@ final class CniResult {
         return new CniException(
                 Code.CONTAINER,
                 "container " + call.container() + ": " + what,
-                "restart the container, or see who changed its network");
+                "restart the container, or find out what changed its network");
     }
 }

@@ -244,7 +244,7 @@ class CniPluginTest extends PluginTest {
     void aSecondAddIsRefusedAndChangesNothing() {
         call("ADD").succeed();
         String address = address();
-        call("ADD").fail(VARIABLES, "CNI_CONTAINERID web has its CNI_IFNAME eth0", "DEL it first");
+        call("ADD").fail(VARIABLES, "web is already attached to warren as eth0", "DEL it first");
         assertEquals(address, address());
         call("DEL").succeed();
         call("ADD").succeed();

@@ -79,7 +79,7 @@ class NetavarkPluginTest extends PluginTest {
         assertEquals("web", containers().getFirst().name());
         assertEquals(containers().getFirst().address(), agent.resolve("c0ffee"));
         assertTrue(status.contains("\"" + containers().getFirst().address() + "/32\""), status);
-        fail("setup", container(network, "null"), "c0ffee has its CNI_IFNAME eth0");
+        fail("setup", container(network, "null"), "c0ffee is already attached to warren as eth0");
         assertEquals("", succeed("teardown", container(network, "null")));
         assertEquals(List.of(), containers());
         assertEquals("", succeed("teardown", container(network, "null")));
