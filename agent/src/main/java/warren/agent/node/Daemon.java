@@ -56,7 +56,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     private final Tunnel tunnel;
     private final HostResources resources;
     private final MetricsListener metricsListener;
-    private final CniPlugin cni = new CniPlugin(() -> running().parts().cni.network());
+    private final CniPlugin cni = new CniPlugin(() -> running().components().cni.network());
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Held during init, join and leave, and taken before `lock`. A second request is refused,
@@ -118,9 +118,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
             if (stateProblem == null) {
                 node.catchUp();
             }
-            node.parts().invitations.poll();
-            node.parts().joinServer.open(config.joinPort());
-            node.parts().pendingDialer.poll();
+            node.components().invitations.poll();
+            node.components().joinServer.open(config.joinPort());
+            node.components().pendingDialer.poll();
         }
         metricsListener.open();
         nextCheckNanos = host.nanoTime() + CHECK_PERIOD.toNanos();
@@ -128,8 +128,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     private void adopt(JoinedNode node) {
-        node.parts().health.addSingle(LocalHealth.Check.STATE, () -> stateProblem);
-        node.parts().health.addSingle(LocalHealth.Check.AGENT, metricsListener::problem);
+        node.components().health.addSingle(LocalHealth.Check.STATE, () -> stateProblem);
+        node.components().health.addSingle(LocalHealth.Check.AGENT, metricsListener::problem);
         joined = node;
     }
 
@@ -214,7 +214,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Membership join(JoinRequest request) throws IOException {
         JoinedNode present = joined;
-        if (present != null && present.parts().repeatedJoin.run(request)) {
+        if (present != null && present.components().repeatedJoin.run(request)) {
             return present.membership().withAlreadyMember();
         }
         return createNode(
@@ -389,7 +389,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public Scrape metrics() throws IOException {
         JoinedNode node = joined;
         return node != null
-                ? node.parts().metrics.scrape()
+                ? node.components().metrics.scrape()
                 : new Scrape(false, status().findings());
     }
 

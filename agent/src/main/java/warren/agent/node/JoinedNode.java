@@ -23,7 +23,8 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 
-/// A running node that belongs to a cluster: starts its parts and stops them, and takes leave of
+/// A running node that belongs to a cluster: starts its components and stops them, and takes leave
+/// of
 /// the others. Thread-safe.
 final class JoinedNode implements AutoCloseable {
     private static final Logger LOG = System.getLogger(JoinedNode.class.getName());
@@ -35,26 +36,27 @@ final class JoinedNode implements AutoCloseable {
     /// Several gossip probes, each of which a reachable peer answers.
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final NodeComponents parts;
+    private final NodeComponents components;
 
     private @Nullable Closeable events;
     private volatile long instance;
 
-    private JoinedNode(NodeComponents parts) {
-        this.parts = parts;
+    private JoinedNode(NodeComponents components) {
+        this.components = components;
     }
 
     /// What the API asks of this node.
     NodeApiHandler api() {
-        return parts.api;
+        return components.api;
     }
 
-    NodeComponents parts() {
-        return parts;
+    NodeComponents components() {
+        return components;
     }
 
     Status status() {
-        return parts.report.status(parts.diagnostics.health().assess(), parts.keyRotation.status());
+        return components.report.status(
+                components.diagnostics.health().assess(), components.keyRotation.status());
     }
 
     /// Starts a node whose files are saved.
@@ -69,15 +71,15 @@ final class JoinedNode implements AutoCloseable {
         JoinedNode joined = make(host, config, node, files);
         joined.instance = restart.instance();
         if (node.own().content().instance() != restart.instance()) {
-            joined.parts.gossip.names().deferUntilNewRecord();
+            joined.components.gossip.names().deferUntilNewRecord();
         }
         try {
-            joined.events = host.watch(joined.parts::kernelChanged);
-            joined.parts.gossip.start();
+            joined.events = host.watch(joined.components::kernelChanged);
+            joined.components.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
-            joined.parts.joinServer.open(config.joinPort());
-            joined.parts.paths.start();
-            joined.parts.secretRotator.start();
+            joined.components.joinServer.open(config.joinPort());
+            joined.components.paths.start();
+            joined.components.secretRotator.start();
         } catch (IOException e) {
             try {
                 joined.close();
@@ -86,15 +88,15 @@ final class JoinedNode implements AutoCloseable {
             }
             throw e;
         }
-        joined.parts.reconciler.start();
-        joined.parts.diagnostics.start();
+        joined.components.reconciler.start();
+        joined.components.diagnostics.start();
         joined.startDocker();
         return joined;
     }
 
     private void startDocker() {
         try {
-            parts.docker.start();
+            components.docker.start();
         } catch (IOException e) { // the node runs all the same
             LOG.log(Level.WARNING, "cannot start the Docker plugin reason={0}", e.getMessage());
         }
@@ -121,55 +123,55 @@ final class JoinedNode implements AutoCloseable {
     /// and each although others fail.
     @Override
     public void close() throws IOException {
-        try (parts.kernel;
-                parts.attacher;
-                Closeable _ = parts.paths::stop;
-                Closeable _ = parts.gossip::stop;
-                Closeable _ = parts.secretRotator::stop;
-                parts.names;
-                Closeable _ = parts.reconciler::stop;
+        try (components.kernel;
+                components.attacher;
+                Closeable _ = components.paths::stop;
+                Closeable _ = components.gossip::stop;
+                Closeable _ = components.secretRotator::stop;
+                components.names;
+                Closeable _ = components.reconciler::stop;
                 Closeable _ = events;
-                parts.joinServer;
-                parts.diagnostics;
-                parts.docker) {
+                components.joinServer;
+                components.diagnostics;
+                components.docker) {
             LOG.log(Level.DEBUG, "node stops");
         }
     }
 
     /// Reports when an earlier agent of this node started.
     void startedBefore(long epochSeconds) {
-        parts.clock.startedAt(epochSeconds);
+        components.clock.startedAt(epochSeconds);
     }
 
     /// Publishes the record of this start, unless that has been done.
     void catchUp() {
-        if (parts.gossip.view().own().content().instance() != instance) {
-            parts.gossip.publish(
+        if (components.gossip.view().own().content().instance() != instance) {
+            components.gossip.publish(
                     content ->
                             content.restarted(
                                             instance,
                                             content.wireguardKey(),
-                                            parts.config.joinPort())
+                                            components.config.joinPort())
                                     .withSequence(content.sequence()));
         }
     }
 
     Membership membership() {
-        return parts.report.membership();
+        return components.report.membership();
     }
 
     /// Waits until the kernel is configured and gossip listens, so that the API answers only then.
     void settle() throws IOException {
-        parts.reconciler.passNow();
-        parts.gossip.listen();
+        components.reconciler.passNow();
+        components.gossip.listen();
     }
 
     /// Adds what the member said that admitted this node, and gives the tunnel time to reach it. If
     /// it does not come up, `status` reports that as soon as the join is over.
     void welcome(JoinDialer.Welcome welcome) throws IOException {
-        parts.welcome(welcome);
+        components.welcome(welcome);
         try {
-            parts.reconciler.awaitTunnel(welcome.joined().responder());
+            components.reconciler.awaitTunnel(welcome.joined().responder());
         } catch (IOException e) { // the join has succeeded anyway
             LOG.log(Level.WARNING, "cannot monitor the tunnel reason={0}", e.getMessage());
         }
@@ -180,7 +182,7 @@ final class JoinedNode implements AutoCloseable {
     ///
     /// @return false if there are peers to tell and none was in contact
     boolean leave(boolean force) throws IOException {
-        List<Container> attached = parts.containers();
+        List<Container> attached = components.containers();
         if (!attached.isEmpty() && !force) {
             throw new RefusedException(
                     new Problem(
@@ -188,28 +190,28 @@ final class JoinedNode implements AutoCloseable {
                             "stop them, or run `warren detach NAME` for those attached"
                                     + " manually, or leave with --force"));
         }
-        Finding unsavable = attached.isEmpty() ? null : parts.files.directory().repair();
+        Finding unsavable = attached.isEmpty() ? null : components.files.directory().repair();
         if (unsavable != null) { // else it would fail with some of them detached
             throw new RefusedException(new Problem(unsavable.line(), null));
         }
-        parts.docker.leave(force);
-        parts.cni.leave();
-        parts.attachments.detachAll(attached.stream().map(Container::name).toList());
-        parts.secretRotator.stop();
+        components.docker.leave(force);
+        components.cni.leave();
+        components.attachments.detachAll(attached.stream().map(Container::name).toList());
+        components.secretRotator.stop();
         boolean reached = !hasPeers() || awaitContact();
-        parts.gossip.leave();
+        components.gossip.leave();
         try {
-            parts.host.sleep(LEAVE_NANOS);
+            components.host.sleep(LEAVE_NANOS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        parts.paths.stopRelay();
+        components.paths.stopRelay();
         return reached;
     }
 
     private boolean hasPeers() {
-        return parts.rejoiner.exclusionReason() == null
-                && parts.gossip.view().members().stream()
+        return components.rejoiner.exclusionReason() == null
+                && components.gossip.view().members().stream()
                         .anyMatch(
                                 it ->
                                         it.state() != MemberState.LEFT
@@ -218,15 +220,15 @@ final class JoinedNode implements AutoCloseable {
 
     /// Peers do not acknowledge a leave, so contact is checked just before it.
     private boolean awaitContact() {
-        long start = parts.host.nanoTime();
+        long start = components.host.nanoTime();
         try {
-            while (!parts.gossip.hasHeardSince(start)
-                    && parts.host.nanoTime() - start < CONTACT_NANOS) {
-                parts.host.sleep(TimeUnit.MILLISECONDS.toNanos(50));
+            while (!components.gossip.hasHeardSince(start)
+                    && components.host.nanoTime() - start < CONTACT_NANOS) {
+                components.host.sleep(TimeUnit.MILLISECONDS.toNanos(50));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        return parts.gossip.hasHeardSince(start);
+        return components.gossip.hasHeardSince(start);
     }
 }

@@ -24,7 +24,7 @@ class DockerPluginTest extends PluginTest {
     private String ask(String method, String request) throws IOException {
         return agent.daemon()
                 .running()
-                .parts()
+                .components()
                 .docker
                 .answer(method, request.getBytes(StandardCharsets.UTF_8));
     }

@@ -94,7 +94,7 @@ final class InvitationsTest {
 
     @Test
     void concurrentRedemptionsGetOneGrant() throws Exception {
-        InvitationIssuer invitations = issuer.daemon().running().parts().invitations;
+        InvitationIssuer invitations = issuer.daemon().running().components().invitations;
         try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
             for (int round = 0; round < 50; round++) {
                 InvitationId id = InvitationId.parse(invite(1).id());

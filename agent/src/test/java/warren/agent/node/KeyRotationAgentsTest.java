@@ -183,7 +183,7 @@ class KeyRotationAgentsTest {
         NodeContent content = old.own().content();
         a.daemon()
                 .running()
-                .parts()
+                .components()
                 .gossip
                 .learn(
                         NodeRecord.sign(
@@ -270,7 +270,7 @@ class KeyRotationAgentsTest {
 
     @Test
     void oldKeyIsWipedButAHardLinkedBackupIsNot() throws IOException {
-        PrivateKey inMemory = a.daemon().running().parts().node.tunnelKey();
+        PrivateKey inMemory = a.daemon().running().components().node.tunnelKey();
         try (InputStream onDisk = Files.newInputStream(a.file(NodeFiles.TUNNEL_KEY))) {
             rotate(a);
             assertArrayEquals(new byte[45], onDisk.readAllBytes());

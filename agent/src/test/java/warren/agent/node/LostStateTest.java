@@ -251,7 +251,8 @@ class LostStateTest {
 
     @CanIgnoreReturnValue
     private String docker(String method, String request) throws IOException {
-        String answer = a.daemon().running().parts().docker.answer(method, request.getBytes(UTF_8));
+        String answer =
+                a.daemon().running().components().docker.answer(method, request.getBytes(UTF_8));
         assertFalse(answer.contains("\"Err\""), answer);
         return answer;
     }

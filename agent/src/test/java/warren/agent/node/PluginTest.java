@@ -27,11 +27,11 @@ public abstract class PluginTest {
 
     /// The node's containers, as engines reach them.
     protected final Attachments attachments() throws IOException {
-        return agent.daemon().running().parts().attachments;
+        return agent.daemon().running().components().attachments;
     }
 
     protected final Names names() throws IOException {
-        return agent.daemon().running().parts().names;
+        return agent.daemon().running().components().names;
     }
 
     @AfterEach

@@ -65,7 +65,7 @@ class StalledLoopsTest {
 
     @Test
     void aNameReachesOtherNodesDuringAPass() throws IOException {
-        Attachments attachments = a.daemon().running().parts().attachments;
+        Attachments attachments = a.daemon().running().components().attachments;
         stall(true, "reconcile");
         assertTrue(attachments.reserved().containsKey("a"));
         Map<String, ContainerNames> names = Map.of("a", ContainerNames.of("web"));
