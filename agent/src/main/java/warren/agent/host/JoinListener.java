@@ -181,11 +181,8 @@ final class JoinListener implements Closeable {
         boolean due =
                 nextNanos - nowNanos <= 0
                         && nextLineNanos.compareAndSet(nextNanos, nowNanos + LINE_INTERVAL_NANOS);
-        LOG.log(
-                due ? Level.INFO : Level.DEBUG,
-                "join failed source={0} reason={1}",
-                source,
-                reason);
+        Level level = due ? Level.INFO : Level.DEBUG;
+        LOG.log(level, "join failed source={0} reason={1}", source, reason);
     }
 
     /// Serves one connection. Confined to its thread.

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -112,15 +111,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public Closeable watch(Consumer<NetworkEvent> changed) throws IOException {
-        NetworkMonitor monitor =
-                NetworkMonitor.open(
-                        EnumSet.of(
-                                NetworkMonitor.Topic.LINKS,
-                                NetworkMonitor.Topic.ADDRESSES,
-                                NetworkMonitor.Topic.ROUTES,
-                                NetworkMonitor.Topic.RULES,
-                                NetworkMonitor.Topic.NEIGHBOURS,
-                                NetworkMonitor.Topic.SETTINGS));
+        NetworkMonitor monitor = NetworkMonitor.open(EnumSet.allOf(NetworkMonitor.Topic.class));
         start("kernel-events", () -> receive(monitor, changed));
         return monitor::close;
     }
@@ -196,10 +187,8 @@ public final class LinuxHost implements Host {
     public boolean relay(Path directory) throws IOException {
         RelaySupervisor supervisor = relay;
         if (supervisor == null) {
-            supervisor =
-                    new RelaySupervisor(
-                            new ProcessStarter(Launcher.ofThisProcess(), System.getenv()),
-                            directory);
+            var starter = new ProcessStarter(Launcher.ofThisProcess(), System.getenv());
+            supervisor = new RelaySupervisor(starter, directory);
             relay = supervisor;
         }
         return supervisor.ensure();
@@ -209,16 +198,15 @@ public final class LinuxHost implements Host {
     public List<Finding> outdatedProcesses() {
         RelaySupervisor supervisor = relay;
         String launcher = System.getenv(Launcher.VARIABLE);
-        List<Finding> problems = new ArrayList<>();
-        if (launcher != null) {
-            Stream.ofNullable(new ProcessStarter(List.of(launcher), System.getenv()).agentProblem())
-                    .forEach(problems::add);
-        }
-        Stream.ofNullable(tunnel().replacementProblem()).forEach(problems::add);
-        if (supervisor != null) {
-            Stream.ofNullable(supervisor.problem()).forEach(problems::add);
-        }
-        return problems;
+        Finding agentProblem =
+                launcher == null
+                        ? null
+                        : new ProcessStarter(List.of(launcher), System.getenv()).agentProblem();
+        Finding tunnelProblem = tunnel.replacementProblem();
+        Finding relayProblem = supervisor == null ? null : supervisor.problem();
+        return Stream.of(agentProblem, tunnelProblem, relayProblem)
+                .flatMap(Stream::ofNullable)
+                .toList();
     }
 
     @Override

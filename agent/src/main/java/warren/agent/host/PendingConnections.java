@@ -19,32 +19,26 @@ final class PendingConnections {
     /// Each place costs a descriptor, a virtual thread and a buffer of a few KB.
     static final int CAPACITY = 256;
 
-    private final Object lock = new Object();
-
     /// Oldest first.
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private final Map<Socket, IpPrefix> sources = new LinkedHashMap<>();
 
     /// Adds a connection.
     ///
     /// @return the connection that lost its place, which the caller closes; null if there was room
-    @Nullable Socket add(Socket socket, IpPrefix source) {
-        synchronized (lock) {
-            Socket oldest = sources.size() < CAPACITY ? null : oldestOfTheBusiest();
-            sources.remove(oldest);
-            sources.put(socket, source);
-            return oldest;
-        }
+    synchronized @Nullable Socket add(Socket socket, IpPrefix source) {
+        Socket oldest = sources.size() < CAPACITY ? null : oldestOfTheBusiest();
+        sources.remove(oldest);
+        sources.put(socket, source);
+        return oldest;
     }
 
     /// Removes a connection. Returns false if it had already lost its place.
-    boolean remove(Socket socket) {
-        synchronized (lock) {
-            return sources.remove(socket) != null;
-        }
+    synchronized boolean remove(Socket socket) {
+        return sources.remove(socket) != null;
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private @Nullable Socket oldestOfTheBusiest() {
         Map<IpPrefix, Integer> counts = new HashMap<>();
         sources.values().forEach(source -> counts.merge(source, 1, Integer::sum));

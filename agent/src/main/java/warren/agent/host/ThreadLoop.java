@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A loop on a thread of its own.
-public final class ThreadLoop implements Loop {
+final class ThreadLoop implements Loop {
     private static final Logger LOG = System.getLogger(ThreadLoop.class.getName());
 
     /// How many tasks may wait. At the limit [#offer] drops its task, while [#call] waits for room.
@@ -32,7 +32,7 @@ public final class ThreadLoop implements Loop {
     private long dueNanos;
     private String lastFailure = "";
 
-    public ThreadLoop(String name, TimerHandler timerHandler) {
+    ThreadLoop(String name, TimerHandler timerHandler) {
         this.timerHandler = timerHandler;
         this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::turn);
     }
@@ -70,15 +70,9 @@ public final class ThreadLoop implements Loop {
         return thread.isAlive();
     }
 
-    private boolean isCurrent() {
-        return Thread.currentThread().equals(thread);
-    }
-
     @Override
     public void dueBy(long atNanos) {
-        if (atNanos - dueNanos < 0) {
-            dueNanos = atNanos;
-        }
+        dueNanos = Deadlines.earlier(atNanos, dueNanos);
     }
 
     @Override
@@ -88,7 +82,7 @@ public final class ThreadLoop implements Loop {
 
     @Override
     public <T> T call(Work<T> work, Duration timeout) throws IOException {
-        if (isCurrent()) {
+        if (Thread.currentThread().equals(thread)) {
             return work.run();
         }
         CompletableFuture<T> result = new CompletableFuture<>();

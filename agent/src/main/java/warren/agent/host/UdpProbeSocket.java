@@ -87,15 +87,15 @@ final class UdpProbeSocket implements ProbeSocket {
 
     @Override
     public void fragment(IpAddress to, int mtu) {
-        port.v6()
-                .ifPresent(
-                        socket -> {
-                            try {
-                                PacketTooBig.report(socket, to.high(), to.low(), mtu);
-                            } catch (ErrnoException e) {
-                                LOG.log(Level.DEBUG, "path not told reason={0}", e.getMessage());
-                            }
-                        });
+        UdpSocket socket = port.v6().orElse(null);
+        if (socket == null) {
+            return;
+        }
+        try {
+            PacketTooBig.report(socket, to.high(), to.low(), mtu);
+        } catch (ErrnoException e) {
+            LOG.log(Level.DEBUG, "path not told reason={0}", e.getMessage());
+        }
     }
 
     private void receive(Receiver receiver) {

@@ -40,13 +40,8 @@ final class SecretConversion {
         List<ClusterSecret> line = consecutive(secrets);
         List<Epoch> epochs = new ArrayList<>();
         for (int i = 0; i + 1 < line.size(); i++) {
-            Rotation rotation =
-                    Rotation.sign(
-                            line.get(i),
-                            line.get(i + 1),
-                            i == 0 ? latest : List.of(),
-                            self,
-                            cluster);
+            List<Eviction> carried = i == 0 ? latest : List.of();
+            Rotation rotation = Rotation.sign(line.get(i), line.get(i + 1), carried, self, cluster);
             epochs.add(new Epoch(line.get(i), rotation));
         }
         epochs.add(new Epoch(line.getLast(), null));

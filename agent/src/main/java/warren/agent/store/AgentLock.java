@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
 
 /// Ensures that only one agent runs on a node. The kernel releases the lock when the process ends,
 /// however it ends.
@@ -58,14 +57,13 @@ public final class AgentLock implements AutoCloseable {
     }
 
     private static String holder(Path file) {
-        @Nullable String pid;
         try {
-            pid = Files.readString(file);
+            String pid = Files.readString(file).strip();
+            return pid.isEmpty() ? "(unknown)" : pid;
         } catch (IOException _) {
             // Only the lock counts; the process id just helps the reader of the message.
-            pid = null;
+            return "(unknown)";
         }
-        return pid == null || pid.isBlank() ? "(unknown)" : pid.strip();
     }
 
     @Override

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.store;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -120,7 +121,7 @@ public final class NodeFiles {
     ///
     /// @throws IOException naming the file that is missing or damaged; no file is changed
     public @Nullable SavedNode load() throws IOException {
-        return load(() -> read(TUNNEL_KEY, NodeFiles::tunnelKey, StateProblems.UNIQUE));
+        return load(this::readTunnelKey);
     }
 
     /// Whether the WireGuard key is missing or damaged, and the node would load with another.
@@ -128,11 +129,15 @@ public final class NodeFiles {
     /// @throws IOException like [#load], for the other files
     public boolean lacksOnlyTunnelKey() throws IOException {
         try {
-            PrivateKey _ = read(TUNNEL_KEY, NodeFiles::tunnelKey, StateProblems.UNIQUE);
+            PrivateKey _ = readTunnelKey();
             return false;
         } catch (ProblemException _) {
             return load(() -> new PrivateKey(new byte[32])) != null;
         }
+    }
+
+    private PrivateKey readTunnelKey() throws IOException {
+        return read(TUNNEL_KEY, NodeFiles::tunnelKey, StateProblems.UNIQUE);
     }
 
     private interface KeySource {
@@ -157,24 +162,21 @@ public final class NodeFiles {
             }
         }
         if (own == null) {
+            String what = "this node's own record is not in it";
             throw new ProblemException(
                     StateProblems.damaged(
-                            directory.path(RECORDS),
-                            "this node's own record is not in it",
-                            StateProblems.SHARED_IF_ANY),
+                            directory.path(RECORDS), what, StateProblems.SHARED_IF_ANY),
                     null);
         }
         boolean alone = others.stream().noneMatch(node -> node.state().isListed());
+        String remedy = alone ? StateProblems.UNIQUE : StateProblems.SHARED;
+        ClusterId cluster = records.cluster().id();
         return new SavedNode(
                 identity,
                 tunnelKey.get(),
-                read(
-                                SECRETS,
-                                file -> parseSecrets(file, records.cluster().id()),
-                                alone ? StateProblems.UNIQUE : StateProblems.SHARED)
-                        .secrets(),
+                read(SECRETS, file -> parseSecrets(file, cluster), remedy).secrets(),
                 settings(own),
-                records.cluster().withFlatNetwork(isFlat(records.cluster().id())),
+                records.cluster().withFlatNetwork(isFlat(cluster)),
                 own,
                 others);
     }
@@ -218,17 +220,14 @@ public final class NodeFiles {
         if (file == null) {
             return false;
         }
-        String text = new String(file, StandardCharsets.US_ASCII).strip();
+        String text = new String(file, US_ASCII).strip();
+        String remedy = "restore it, or empty it, and the agent resumes automatically";
         return cluster.toString().startsWith(text)
-                || cluster.equals(
-                        read(
-                                FLAT_OVERLAY,
-                                NodeFiles::clusterId,
-                                "restore it, or empty it, and the agent resumes automatically"));
+                || cluster.equals(read(FLAT_OVERLAY, NodeFiles::clusterId, remedy));
     }
 
     private static ClusterId clusterId(byte[] file) {
-        return ClusterId.parse(new String(file, StandardCharsets.US_ASCII).strip());
+        return ClusterId.parse(new String(file, US_ASCII).strip());
     }
 
     public List<PendingPeer> pendingPeers(ClusterId cluster) throws IOException {
@@ -265,14 +264,12 @@ public final class NodeFiles {
             throws IOException {
         directory.write(IDENTITY, StateFiles.identity(identity));
         saveTunnelKey(tunnelKey);
-        saveSecrets(
-                cluster,
-                secrets.stream().map(secret -> new Epoch(secret, null)).toList(),
-                List.of());
+        List<Epoch> epochs = secrets.stream().map(secret -> new Epoch(secret, null)).toList();
+        saveSecrets(cluster, epochs, List.of());
         saveSettings(settings);
     }
 
-    public void saveSettings(NodeSettings settings) throws IOException {
+    void saveSettings(NodeSettings settings) throws IOException {
         directory.write(SETTINGS, settings.json());
     }
 
@@ -336,12 +333,12 @@ public final class NodeFiles {
         owners.forEach(
                 (key, owner) ->
                         lines.append(key.toBase64()).append(' ').append(owner).append('\n'));
-        directory.write(KEY_OWNERS, lines.toString().getBytes(StandardCharsets.US_ASCII));
+        directory.write(KEY_OWNERS, lines.toString().getBytes(US_ASCII));
     }
 
     private static Map<PublicKey, NodeId> parseKeyOwners(byte[] file) {
         Map<PublicKey, NodeId> owners = new HashMap<>();
-        for (String line : new String(file, StandardCharsets.US_ASCII).lines().toList()) {
+        for (String line : new String(file, US_ASCII).lines().toList()) {
             int space = line.indexOf(' ');
             owners.put(
                     PublicKey.ofBase64(line.substring(0, Math.max(space, 0))),
@@ -388,7 +385,7 @@ public final class NodeFiles {
         if (file == null) {
             return null;
         }
-        String line = new String(file, StandardCharsets.US_ASCII);
+        String line = new String(file, US_ASCII);
         String[] words = line.strip().split(" ", -1);
         // Without the newline the name may be cut short.
         return line.endsWith("\n") && words.length == 2 && words[0].equals(setting)
@@ -400,8 +397,7 @@ public final class NodeFiles {
         if (name.equals(interfaceFor(setting))) {
             return; // no write, so that the agent also starts with a full disk
         }
-        directory.write(
-                INTERFACE, (setting + " " + name + "\n").getBytes(StandardCharsets.US_ASCII));
+        directory.write(INTERFACE, (setting + " " + name + "\n").getBytes(US_ASCII));
     }
 
     public boolean isDockerEnabled() throws IOException {
@@ -439,38 +435,33 @@ public final class NodeFiles {
     public void saveRecords(ClusterDescriptor cluster, NodeRecord own, List<KnownNode> others)
             throws IOException {
         if (cluster.network().flat() && !isFlat(cluster.id())) {
-            directory.write(
-                    FLAT_OVERLAY, (cluster.id() + "\n").getBytes(StandardCharsets.US_ASCII));
+            directory.write(FLAT_OVERLAY, (cluster.id() + "\n").getBytes(US_ASCII));
         }
         List<KnownNode> all = new ArrayList<>(others);
         all.add(new KnownNode(own, MemberState.ALIVE, 1));
         directory.write(RECORDS, StateFiles.records(cluster, all));
     }
 
-    private interface Parser<T> {
-        T parse(byte[] file);
-    }
-
-    private <T> T read(String name, Parser<T> parser, String remedy) throws IOException {
+    private <T> T read(String name, Function<byte[], T> parser, String remedy) throws IOException {
         return read(
                 name, parser, what -> StateProblems.damaged(directory.path(name), what, remedy));
     }
 
     /// @param problem describes a missing or damaged file, given what is wrong with it
-    private <T> T read(String name, Parser<T> parser, Function<String, Finding> problem)
+    private <T> T read(String name, Function<byte[], T> parser, Function<String, Finding> problem)
             throws IOException {
         byte[] file = directory.read(name);
         if (file == null) {
             throw new ProblemException(problem.apply("it is missing"), null);
         }
         try {
-            return parser.parse(file);
+            return parser.apply(file);
         } catch (IllegalArgumentException e) {
             throw new ProblemException(problem.apply(String.valueOf(e.getMessage())), e);
         }
     }
 
     public static PrivateKey tunnelKey(byte[] file) {
-        return PrivateKey.ofBase64(new String(file, StandardCharsets.US_ASCII).strip());
+        return PrivateKey.ofBase64(new String(file, US_ASCII).strip());
     }
 }

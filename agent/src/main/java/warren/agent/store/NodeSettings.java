@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.store;
 
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -35,9 +34,9 @@ public record NodeSettings(
 
     byte[] json() {
         ObjectNode tree = JsonMapper.shared().createObjectNode().put("name", name);
-        tree.putArray("endpoints").addAll(texts(endpoints));
-        tree.putArray("seeds").addAll(texts(seeds));
-        tree.putArray("trusted").addAll(texts(trusted));
+        putTexts(tree, "endpoints", endpoints);
+        putTexts(tree, "seeds", seeds);
+        putTexts(tree, "trusted", trusted);
         return JsonMapper.shared().writeValueAsBytes(tree);
     }
 
@@ -58,30 +57,15 @@ public record NodeSettings(
         }
     }
 
-    private static List<JsonNode> texts(List<?> values) {
-        return values.stream()
-                .map(
-                        each ->
-                                (JsonNode)
-                                        JsonMapper.shared()
-                                                .getNodeFactory()
-                                                .stringNode(each.toString()))
-                .toList();
+    private static void putTexts(ObjectNode tree, String field, List<?> values) {
+        values.stream().map(Object::toString).forEach(tree.putArray(field)::add);
     }
 
     private static List<IpPrefix> subnets(JsonNode array) {
-        List<IpPrefix> all = new ArrayList<>();
-        for (JsonNode text : array) {
-            all.add(IpPrefix.parse(text.stringValue()));
-        }
-        return all;
+        return array.valueStream().map(text -> IpPrefix.parse(text.stringValue())).toList();
     }
 
     private static List<HostPort> hostPorts(JsonNode array) {
-        List<HostPort> all = new ArrayList<>();
-        for (JsonNode text : array) {
-            all.add(HostPort.parse(text.stringValue(), 51820));
-        }
-        return all;
+        return array.valueStream().map(text -> HostPort.parse(text.stringValue(), 51820)).toList();
     }
 }

@@ -13,14 +13,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
@@ -50,15 +48,14 @@ public final class StateDirectory {
     private static final int PROBE_BYTES = 16 << 10;
 
     private final Path directory;
-    private final ReentrantLock lock = new ReentrantLock();
 
-    /// The content of the files, as last read or written. Guarded by `lock`.
+    /// The content of the files, as last read or written. Guarded by `this`.
     private final Map<String, byte[]> kept = new HashMap<>();
 
-    /// The directories that hold a copy of a file, by its name. Guarded by `lock`.
+    /// The directories that hold a copy of a file, by its name. Guarded by `this`.
     private final Map<String, StateDirectory> mirrors = new HashMap<>();
 
-    /// Whether the last write failed. Guarded by `lock`.
+    /// Whether the last write failed. Guarded by `this`.
     private boolean failing;
 
     private StateDirectory(Path directory) {
@@ -75,9 +72,8 @@ public final class StateDirectory {
     }
 
     /// The whole file; null if it does not exist.
-    public byte @Nullable [] read(String name) throws IOException {
+    public synchronized byte @Nullable [] read(String name) throws IOException {
         Path file = path(name);
-        lock.lock();
         try {
             if (Files.isDirectory(directory)) {
                 closeToOthers();
@@ -90,15 +86,12 @@ public final class StateDirectory {
             return content;
         } catch (NoSuchFileException _) {
             return null;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Replaces the file. When this returns, the new content survives a power failure. When it
     /// throws, the old content is still there.
-    public void write(String name, byte[] content) throws IOException {
-        lock.lock();
+    public synchronized void write(String name, byte[] content) throws IOException {
         try {
             replace(name, content);
             keep(name, content);
@@ -107,26 +100,16 @@ public final class StateDirectory {
         } catch (IOException e) {
             failing = true;
             throw new IOException(
-                    "cannot save "
-                            + path(name)
-                            + ": "
-                            + reason(e)
-                            + "; free space there or make it writable",
+                    "cannot save %s: %s; free space there or make it writable"
+                            .formatted(path(name), reason(e)),
                     e);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Writes `content` to another directory, and from now on every new version of the file.
-    public void mirror(String name, byte[] content, StateDirectory to) {
-        lock.lock();
-        try {
-            mirrors.put(name, to);
-            updateMirror(name, content);
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void mirror(String name, byte[] content, StateDirectory to) {
+        mirrors.put(name, to);
+        updateMirror(name, content);
     }
 
     /// A failure stops nothing, but must not leave an outdated copy.
@@ -149,7 +132,7 @@ public final class StateDirectory {
 
     /// Like [#write], and then overwrites the previous content with zeros, unless a link such as a
     /// backup's still refers to it.
-    public void writeAndWipe(String name, byte[] content) throws IOException {
+    void writeAndWipe(String name, byte[] content) throws IOException {
         Path file = path(name);
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 || !Files.isWritable(file)
@@ -168,15 +151,10 @@ public final class StateDirectory {
         }
     }
 
-    public void delete(String name) throws IOException {
-        lock.lock();
-        try {
-            drop(name);
-            if (Files.deleteIfExists(path(name))) {
-                forceDirectory();
-            }
-        } finally {
-            lock.unlock();
+    public synchronized void delete(String name) throws IOException {
+        drop(name);
+        if (Files.deleteIfExists(path(name))) {
+            forceDirectory();
         }
     }
 
@@ -207,8 +185,7 @@ public final class StateDirectory {
     /// Restores files that were removed or truncated, and checks that files can be written.
     ///
     /// @return what is wrong and what to do; null if all is well
-    public @Nullable Finding repair() {
-        lock.lock();
+    public synchronized @Nullable Finding repair() {
         try {
             for (Map.Entry<String, byte[]> file : kept.entrySet()) {
                 if (isLost(path(file.getKey()), file.getValue())) {
@@ -225,15 +202,10 @@ public final class StateDirectory {
         } catch (IOException e) {
             failing = true;
             return ProblemCode.STATE_UNWRITABLE.of(
-                    "the state of this node cannot be saved in "
-                            + directory
-                            + " ("
-                            + reason(e)
-                            + ")",
+                    "the state of this node cannot be saved in %s (%s)"
+                            .formatted(directory, reason(e)),
                     "free space there or make it writable. Until then, "
                             + "new containers cannot be attached");
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -254,14 +226,9 @@ public final class StateDirectory {
 
     /// Wipes the contents kept in memory, so that [#repair] restores nothing. Call it before files
     /// may be replaced from outside.
-    public void clearCache() {
-        lock.lock();
-        try {
-            kept.values().forEach(content -> Arrays.fill(content, (byte) 0));
-            kept.clear();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void clearCache() {
+        kept.values().forEach(content -> Arrays.fill(content, (byte) 0));
+        kept.clear();
     }
 
     private void keep(String name, byte[] content) {
@@ -319,11 +286,9 @@ public final class StateDirectory {
     }
 
     private static void writeForced(Path file, byte[] content) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(
-                        file,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        mode())) {
+        var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        var mode = PosixFilePermissions.asFileAttribute(FILE_MODE);
+        try (FileChannel channel = FileChannel.open(file, options, mode)) {
             ByteBuffer left = ByteBuffer.wrap(content);
             while (left.hasRemaining()) {
                 channel.write(left);
@@ -338,9 +303,5 @@ public final class StateDirectory {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
-    }
-
-    private static FileAttribute<?> mode() {
-        return PosixFilePermissions.asFileAttribute(FILE_MODE);
     }
 }

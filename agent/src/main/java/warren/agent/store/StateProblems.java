@@ -13,15 +13,14 @@ import warren.control.Finding;
 /// the node's identity, so a remedy offers it only where nothing else can work.
 public final class StateProblems {
     private static final String RESTORE = "restore it and the agent resumes automatically";
-    private static final String COPY =
+    static final String SHARED =
             "restore it, or copy it from another node of this cluster, and the agent resumes"
                     + " automatically";
     private static final String RESET =
             "reset this node with `warren leave --force` and join again";
 
     static final String UNIQUE = RESTORE + "; without a backup, " + RESET;
-    static final String SHARED = COPY;
-    static final String SHARED_IF_ANY = COPY + "; if there is no other copy, " + RESET;
+    static final String SHARED_IF_ANY = SHARED + "; if there is no other copy, " + RESET;
 
     private StateProblems() {}
 
