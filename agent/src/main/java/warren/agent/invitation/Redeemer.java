@@ -66,16 +66,10 @@ public final class Redeemer {
         return identity;
     }
 
-    /// Tries each of the issuer's addresses. The token lists the one that answered first.
-    ///
-    /// @param objection consulted before the invitation is used
-    public JoinToken redeem(JoinInitiator.Objection objection) throws RefusedException {
-        return redeem(invitation.seeds(), null, objection);
-    }
-
-    /// Tries `addresses` instead of the invitation's.
+    /// Tries the issuer at each address. The token lists the one that answered first.
     ///
     /// @param hint further advice if none answers
+    /// @param objection consulted before the invitation is used
     public JoinToken redeem(
             List<HostPort> addresses, @Nullable String hint, JoinInitiator.Objection objection)
             throws RefusedException {

@@ -44,7 +44,7 @@ final class CloneDetector {
             instances.put(node, new Instances(instance, instance));
         } else if (known.last != instance) {
             if (known.before == instance) {
-                found(node, nowNanos);
+                found.put(node, nowNanos);
             }
             instances.put(node, new Instances(instance, known.last));
         }
@@ -67,13 +67,9 @@ final class CloneDetector {
         foreignInstances++;
         boolean apart = nowNanos - firstForeignNanos >= CLONE_APART_NANOS;
         if (foreignInstances >= CLONE_AFTER || (foreignInstances > 1 && apart)) {
-            found(own.id(), nowNanos);
+            found.put(own.id(), nowNanos);
         }
         return true;
-    }
-
-    private void found(NodeId node, long nowNanos) {
-        found.put(node, nowNanos);
     }
 
     void forget(NodeId node) {

@@ -325,9 +325,8 @@ public final class GossipLoop implements KeyPublisher {
         loop.offer(
                 () -> {
                     if (gossip.member(record.id()) != null) {
-                        gossip.learn(
-                                List.of(new KnownNode(record, MemberState.ALIVE, 1)),
-                                host.nanoTime());
+                        KnownNode sender = new KnownNode(record, MemberState.ALIVE, 1);
+                        gossip.learn(List.of(sender), host.nanoTime());
                     }
                 });
     }
@@ -472,10 +471,8 @@ public final class GossipLoop implements KeyPublisher {
                     changed();
                 }
                 case GossipEvent.EpochsChanged(List<Epoch> epochs) -> {
-                    LOG.log(
-                            Level.INFO,
-                            "cluster secret changed epoch={0}",
-                            Integer.toString(epochs.getFirst().number()));
+                    String epoch = Integer.toString(epochs.getFirst().number());
+                    LOG.log(Level.INFO, "cluster secret changed epoch={0}", epoch);
                     secrets.changed();
                 }
                 case GossipEvent.Evicted(Eviction eviction) -> {

@@ -20,31 +20,18 @@ import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
 
 /// The newcomer's side of the join exchange. Immutable; blocks the calling thread.
-public final class JoinDialer {
+///
+/// @param objection consulted before a member admits this node; may refuse the overlay network
+public record JoinDialer(
+        Host host,
+        ClusterId cluster,
+        ClusterSecret secret,
+        Identity identity,
+        JoinInitiator.Objection objection) {
     static final String NO_ANSWER = "no member answered: ";
-
-    private final Host host;
-    private final ClusterId cluster;
-    private final ClusterSecret secret;
-    private final Identity identity;
-    private final JoinInitiator.Objection objection;
 
     public JoinDialer(Host host, ClusterId cluster, ClusterSecret secret, Identity identity) {
         this(host, cluster, secret, identity, _ -> null);
-    }
-
-    /// @param objection consulted before a member admits this node; may refuse the overlay network
-    public JoinDialer(
-            Host host,
-            ClusterId cluster,
-            ClusterSecret secret,
-            Identity identity,
-            JoinInitiator.Objection objection) {
-        this.cluster = cluster;
-        this.secret = secret;
-        this.identity = identity;
-        this.host = host;
-        this.objection = objection;
     }
 
     /// A member's answer, and the address at which it was reached.
@@ -82,14 +69,14 @@ public final class JoinDialer {
                 for (InetAddress address : InetAddress.getAllByName(seed.host())) {
                     try {
                         return dial(seed, address, records);
+                    } catch (NotJoinedException refused) {
+                        throw refused;
                     } catch (IOException e) {
                         reasons.add(reason(seed, address, e));
                     }
                 }
             } catch (UnknownHostException _) {
                 reasons.add(seed + " (the name is not known)");
-            } catch (RefusedByMember e) {
-                throw new NotJoinedException(String.valueOf(e.getMessage()), e.reason);
             }
         }
         throw new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null);
@@ -101,21 +88,9 @@ public final class JoinDialer {
         return what + " (" + e.getMessage() + ")";
     }
 
-    /// A member answered and refused.
-    private static final class RefusedByMember extends Exception {
-        private static final long serialVersionUID = 1;
-
-        final JoinFailure reason;
-
-        RefusedByMember(JoinFailure reason, String message) {
-            super(message);
-            this.reason = reason;
-        }
-    }
-
     /// The cluster holds a record of this node that is as new or newer, for example because this
     /// agent started from old state.
-    private static final class StaleRecord extends Exception {
+    private static final class StaleRecord extends IOException {
         private static final long serialVersionUID = 1;
 
         final long sequence;
@@ -126,22 +101,17 @@ public final class JoinDialer {
         }
     }
 
-    private Welcome dial(HostPort seed, InetAddress address, Records records)
-            throws IOException, RefusedByMember {
+    private Welcome dial(HostPort seed, InetAddress address, Records records) throws IOException {
         try {
             return dial(seed, address, records, 0);
-        } catch (StaleRecord first) {
-            try {
-                return dial(seed, address, records, first.sequence);
-            } catch (StaleRecord again) {
-                throw new IOException(again.getMessage(), again);
-            }
+        } catch (StaleRecord stale) {
+            return dial(seed, address, records, stale.sequence);
         }
     }
 
     /// Reads the record after connecting, which can take seconds: the node may have left by then.
     private Welcome dial(HostPort seed, InetAddress address, Records records, long above)
-            throws IOException, RefusedByMember, StaleRecord {
+            throws IOException {
         try (JoinConnection connection = host.dial(address, seed.port());
                 JoinInitiator initiator =
                         new JoinInitiator(
@@ -158,7 +128,7 @@ public final class JoinDialer {
     }
 
     private static JoinStep.Joined runExchange(JoinConnection connection, JoinInitiator initiator)
-            throws IOException, RefusedByMember, StaleRecord {
+            throws IOException {
         List<JoinStep> steps = initiator.start();
         while (true) {
             for (JoinStep step : steps) {
@@ -181,12 +151,11 @@ public final class JoinDialer {
         }
     }
 
-    /// Returns an exception if another member may still accept; throws if trying others is useless.
-    private static IOException failure(JoinFailure reason, String message, long sequence)
-            throws RefusedByMember, StaleRecord {
+    /// A [NotJoinedException] means that trying other members is useless.
+    private static IOException failure(JoinFailure reason, String message, long sequence) {
         return switch (reason) {
             case CLOSED, MALFORMED -> new IOException(message);
-            case OUTRUN -> throw new StaleRecord(sequence);
+            case OUTRUN -> new StaleRecord(sequence);
             case WRONG_SECRET,
                     WRONG_VERSION,
                     EVICTED,
@@ -195,7 +164,7 @@ public final class JoinDialer {
                     UNWANTED,
                     ADDRESS_TAKEN,
                     OUTDATED ->
-                    throw new RefusedByMember(reason, message);
+                    new NotJoinedException(message, reason);
         };
     }
 }

@@ -28,7 +28,6 @@ import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
@@ -121,9 +120,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                     new Problem("no token: " + MIGRATING, "`warren status` lists them"));
         }
         Set<HostPort> seeds = new LinkedHashSet<>(Rejoiner.addresses(gossip.view().own()));
-        gossip.view().members().stream()
-                .filter(member -> member.state() == MemberState.ALIVE)
-                .forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
+        gossip.view().alive().forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
         seeds.addAll(fallbacks);
         if (seeds.isEmpty()) {
             throw new RefusedException(
@@ -159,8 +156,9 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     @Override
     public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
         NodeRecord record = wanted.joiner().record();
+        boolean known = gossip.isMember(record.id());
         // Every node that has been a member has claimed addresses.
-        boolean isNew = record.content().claims().isEmpty() && !gossip.isMember(record.id());
+        boolean isNew = record.content().claims().isEmpty() && !known;
         if (isNew && !gossip.pendingPeers().isEmpty()) {
             throw new IOException(MIGRATING);
         }
@@ -168,9 +166,8 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             throw new IOException(
                     "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
         }
-        boolean known = gossip.isMember(record.id());
         gossip.admit(wanted.joiner(), wanted.tag());
-        listener.installed(wanted.joiner().record().id(), source);
+        listener.installed(record.id(), source);
         LOG.log(
                 known ? Level.DEBUG : Level.INFO,
                 "{0} name={1} id={2} source={3}",
@@ -191,19 +188,18 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         }
         for (Eviction eviction : gossip.keyring().evictions()) {
             if (evictedCallers.containsKey(eviction.evicted())) {
-                problems.add(
-                        ProblemCode.EVICTED_NODE_RUNNING.of(
-                                "evicted node "
-                                        + eviction.name()
-                                        + " ("
-                                        + eviction.evicted()
-                                        + ") is still running and contacting this node",
-                                "run `warren leave"
-                                        + " --force` on it. If the eviction was a mistake, it can then join"
-                                        + " again"));
+                problems.add(stillRunning(eviction));
             }
         }
         return problems;
+    }
+
+    private static Finding stillRunning(Eviction eviction) {
+        return ProblemCode.EVICTED_NODE_RUNNING.of(
+                "evicted node %s (%s) is still running and contacting this node"
+                        .formatted(eviction.name(), eviction.evicted()),
+                "run `warren leave --force` on it. If the eviction was a mistake, it can then join"
+                        + " again");
     }
 
     @Override
@@ -215,13 +211,11 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
 
     @Override
     public boolean isEvicted(NodeId id) {
-        boolean out =
-                gossip.keyring().evictions().stream()
-                        .anyMatch(eviction -> eviction.evicted().equals(id));
-        if (out) {
+        boolean evicted = evictions().stream().anyMatch(it -> it.evicted().equals(id));
+        if (evicted) {
             evictedCallers.put(id, host.nanoTime());
         }
-        return out;
+        return evicted;
     }
 
     @Override

@@ -3,6 +3,7 @@ package warren.agent.member;
 
 import java.util.List;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 
 /// The cluster as this node saw it at one moment. Immutable.
@@ -12,5 +13,14 @@ import warren.cluster.node.NodeRecord;
 public record MembersView(NodeRecord own, List<Member> members) {
     public MembersView {
         members = List.copyOf(members);
+    }
+
+    /// The members that have neither left nor been forgotten.
+    public List<Member> listed() {
+        return members.stream().filter(it -> it.state().isListed()).toList();
+    }
+
+    public List<Member> alive() {
+        return members.stream().filter(it -> it.state() == MemberState.ALIVE).toList();
     }
 }

@@ -21,6 +21,8 @@ import warren.control.Finding;
 public final class PendingPeerDialer {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final int PEERS_PER_ROUND = 8;
+    private static final String UPGRADE_OTHERS =
+            "upgrade all other nodes, then see /usr/share/doc/warren/migration.md";
 
     private final Host host;
     private final GossipLoop gossip;
@@ -96,11 +98,9 @@ public final class PendingPeerDialer {
             case WRONG_SECRET ->
                     "may have moved or changed its secret ("
                             + e.getMessage()
-                            + "): upgrade all other"
-                            + " nodes, then see /usr/share/doc/warren/migration.md";
-            case OUTDATED ->
-                    "does not accept this node's secrets: upgrade all other nodes, then see"
-                            + " /usr/share/doc/warren/migration.md";
+                            + "): "
+                            + UPGRADE_OTHERS;
+            case OUTDATED -> "does not accept this node's secrets: " + UPGRADE_OTHERS;
             default -> "refused: " + e.getMessage();
         };
     }

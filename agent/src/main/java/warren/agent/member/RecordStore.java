@@ -11,6 +11,7 @@ import warren.agent.host.Deadlines;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
@@ -88,13 +89,10 @@ final class RecordStore {
                         || known >= own.sequence()
                         || !Objects.equals(nextKey, own.wireguardKeys().next());
         if (newer) {
-            long sequence = Math.max(own.sequence(), known) + 1;
+            NodeContent numbered = content.withSequence(Math.max(own.sequence(), known) + 1);
             NodeRecord next =
                     NodeRecord.signWithNextKey(
-                            content.withSequence(sequence),
-                            nextKey,
-                            node.identity(),
-                            node.cluster().id());
+                            numbered, nextKey, node.identity(), node.cluster().id());
             saveRecords(next);
             own = next;
         }
@@ -152,12 +150,11 @@ final class RecordStore {
     }
 
     private void saveRecords(NodeRecord record) throws IOException {
-        files.saveRecords(
-                node.cluster(),
-                record,
+        List<KnownNode> others =
                 gossip.known().stream()
-                        .filter(each -> !each.record().id().equals(record.id()))
-                        .toList());
+                        .filter(it -> !it.record().id().equals(record.id()))
+                        .toList();
+        files.saveRecords(node.cluster(), record, others);
         pending.removeMet();
         recordsUnsaved = false;
     }

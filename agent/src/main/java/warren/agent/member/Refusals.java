@@ -114,8 +114,8 @@ final class Refusals {
         if (denied != null || !isAlone() || !gossip.pendingPeers().isEmpty()) {
             return denied;
         }
-        for (Member member : gossip.view().members()) {
-            if (member.state().isListed() && lead(member.record()) >= Epochs.KEPT) {
+        for (Member member : gossip.view().listed()) {
+            if (lead(member.record()) >= Epochs.KEPT) {
                 return ProblemCode.SECRET_OUTDATED.of(
                         "this node missed too many secret rotations" + epochs(member.record()),
                         REJOIN);
@@ -128,12 +128,12 @@ final class Refusals {
     private Set<NodeRecord> apart() {
         Set<NodeRecord> apart = new HashSet<>(gossip.status().apart());
         MembersView view = gossip.view();
-        for (Member member : view.members()) {
+        for (Member member : view.listed()) {
             NodeRecord record = member.record();
-            if (member.state().isListed()
-                    && (hasRefused(record)
-                            || (member.state() != MemberState.ALIVE && specific(record) != null))
-                    && new SharedAddresses(view, member).successor() == null) {
+            boolean mismatch =
+                    hasRefused(record)
+                            || (member.state() != MemberState.ALIVE && specific(record) != null);
+            if (mismatch && new SharedAddresses(view, member).successor() == null) {
                 apart.add(record);
             }
         }
@@ -225,7 +225,6 @@ final class Refusals {
     }
 
     private boolean isAlone() {
-        return gossip.view().members().stream()
-                .noneMatch(member -> member.state() == MemberState.ALIVE);
+        return gossip.view().alive().isEmpty();
     }
 }

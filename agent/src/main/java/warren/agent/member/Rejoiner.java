@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +19,6 @@ import warren.agent.host.Host;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -28,6 +26,7 @@ import warren.cluster.secret.ClusterSecret;
 import warren.control.Finding;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.net.IpAddress;
 
 /// Repeats the join exchange with members, to find lost peers or to get a secret that others hold.
 /// Thread-safe; each exchange runs on its own thread.
@@ -174,16 +173,14 @@ public final class Rejoiner {
         if (seeds.isEmpty()) {
             return;
         }
-        Collections.shuffle(seeds, Random.from(host.random()));
+        Collections.shuffle(seeds, host.random());
         List<HostPort> some = seeds.subList(0, Math.min(ADDRESSES, seeds.size()));
         joinAt(some, target == null ? null : target.id());
     }
 
     private void askForSecret(NodeRecord holder, int under) throws IOException {
-        HostPort inTunnel =
-                HostPort.of(
-                        NodeAddress.of(node.cluster().id(), holder.id()),
-                        holder.content().joinPort());
+        IpAddress address = NodeAddress.of(node.cluster().id(), holder.id());
+        HostPort inTunnel = HostPort.of(address, holder.content().joinPort());
         List<ClusterSecret> shared =
                 gossip.keyring().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
@@ -256,11 +253,7 @@ public final class Rejoiner {
 
     private Set<HostPort> seeds() {
         Set<HostPort> seeds = new LinkedHashSet<>(node.settings().seeds());
-        for (Member member : gossip.view().members()) {
-            if (member.state().isListed()) {
-                seeds.addAll(addresses(member.record()));
-            }
-        }
+        gossip.view().listed().forEach(member -> seeds.addAll(addresses(member.record())));
         return seeds;
     }
 

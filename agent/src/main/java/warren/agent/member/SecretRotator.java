@@ -32,7 +32,7 @@ public final class SecretRotator {
         this.gossip = gossip;
         this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
         this.interval = interval;
-        this.loop = host.loop("secret-rotation", this::onTimer);
+        this.loop = host.loop("secret-rotation", this::check);
     }
 
     /// Call it once, after gossip has started.
@@ -60,12 +60,7 @@ public final class SecretRotator {
         return status;
     }
 
-    private long onTimer(long nowNanos) throws IOException {
-        check(nowNanos);
-        return nowNanos + SecretSchedule.TICK_NANOS;
-    }
-
-    private void check(long nowNanos) throws IOException {
+    private long check(long nowNanos) throws IOException {
         int tag = gossip.keyring().newest().tag();
         List<String> missing = gossip.pendingPeers().stream().map(PendingPeer::name).toList();
         SecretSchedule.Decision decision =
@@ -82,5 +77,6 @@ public final class SecretRotator {
         if (decision.shouldRotate()) {
             gossip.secrets().rotateIfNewest(tag);
         }
+        return nowNanos + SecretSchedule.TICK_NANOS;
     }
 }

@@ -34,11 +34,7 @@ public record SharedAddresses(MembersView view, Member peer) {
     }
 
     private Stream<NodeRecord> others() {
-        return Stream.concat(
-                Stream.of(view.own()),
-                view.members().stream()
-                        .filter(each -> each.state() == MemberState.ALIVE)
-                        .filter(each -> !each.id().equals(peer.id()))
-                        .map(Member::record));
+        Stream<NodeRecord> alive = view.alive().stream().map(Member::record);
+        return Stream.concat(Stream.of(view.own()), alive.filter(it -> !it.id().equals(peer.id())));
     }
 }

@@ -33,6 +33,7 @@ import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
@@ -280,12 +281,13 @@ final class InvitationsTest {
     void aRedemptionDuringStartupSeesTheSavedEvictions() throws Exception {
         join(second, invite(1));
         issuer.daemon().node().evict(new NodeRequest("second"));
+        Invitation invitation = Invitation.parse(invite(1).invitation());
         Redeemer redeemer =
                 new Redeemer(
-                        first.host(),
-                        StateDirectory.open(directory.resolve("first")),
-                        Invitation.parse(invite(1).invitation()));
-        issuer.host().onListen(() -> assertDoesNotThrow(() -> redeemer.redeem(_ -> null)));
+                        first.host(), StateDirectory.open(directory.resolve("first")), invitation);
+        List<HostPort> seeds = invitation.seeds();
+        issuer.host()
+                .onListen(() -> assertDoesNotThrow(() -> redeemer.redeem(seeds, null, _ -> null)));
         issuer.restart();
         assertEquals("used", api().list().getLast().state());
     }
