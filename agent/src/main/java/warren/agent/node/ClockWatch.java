@@ -34,8 +34,10 @@ final class ClockWatch {
         this.rotateKey = rotateKey;
     }
 
-    /// Reports an earlier start of this node, at the time that this machine's clock showed then.
-    void startedAt(long epochSeconds) {
+    /// Reports an earlier start of this node. Its instance ID holds the time that this machine's
+    /// clock showed then.
+    void earlierStart(long instance) {
+        long epochSeconds = Instance.startedAt(instance);
         latestSeconds = Math.max(latestSeconds, epochSeconds);
         if (isBehind(host, latestSeconds) && renewed.compareAndSet(false, true)) {
             LOG.log(
@@ -69,10 +71,5 @@ final class ClockWatch {
         return time.toHours() < 48
                 ? "%d:%02d h".formatted(time.toHours(), time.toMinutesPart())
                 : time.toDays() + " days";
-    }
-
-    /// Reports a record of this node that this agent did not sign.
-    void foreign(long instance) {
-        startedAt(Instance.startedAt(instance));
     }
 }

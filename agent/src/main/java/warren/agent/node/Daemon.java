@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.AgentApi;
 import warren.agent.api.CniResponse;
+import warren.agent.api.NodeApi;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
 import warren.agent.diagnostics.LocalHealth;
@@ -27,7 +28,6 @@ import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
-import warren.cluster.node.Instance;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.InitRequest;
@@ -149,13 +149,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 files.directory().clearCache();
                 resume();
                 startProblem = null;
-                // Looks at the host only at the start, and then only while remains were found
-                // there.
-                boolean look = joined == null && (!stateLoop.isRunning() || stateProblem != null);
                 if (joined != null) {
                     noteState(files.directory().repair());
-                } else {
-                    noteState(look ? resources.remains() : null);
+                } else if (!stateLoop.isRunning() || stateProblem != null) {
+                    // Inspects the host only at startup, and later only while leftovers remain.
+                    noteState(resources.remains());
                 }
             }
         } catch (IOException e) {
@@ -193,17 +191,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
         files.saveInterface(config.interfaceName(), tunnel.interfaceName());
         Restart prepared = Restart.prepare(host, files, saved, config.joinPort());
-        SavedNode node = prepared.node();
-        long previousStart = Instance.startedAt(saved.own().content().instance());
         JoinedNode resumed = JoinedNode.start(host, config, prepared, files);
         adopt(resumed);
-        resumed.startedBefore(previousStart);
+        resumed.components().clock.earlierStart(saved.own().content().instance());
         LOG.log(
                 Level.INFO,
                 "node resumed name={0} id={1} cluster={2}",
-                node.settings().name(),
-                node.identity().id(),
-                node.cluster().id());
+                saved.settings().name(),
+                saved.identity().id(),
+                saved.cluster().id());
     }
 
     @Override
@@ -252,11 +248,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
         try {
             JoinedNode present = joined;
             if (present != null) {
+                String cluster = present.membership().cluster();
                 throw new RefusedException(
                         new Problem(
-                                "this machine is a node of cluster "
-                                        + present.membership().cluster()
-                                        + " already",
+                                "this machine is a node of cluster " + cluster + " already",
                                 "`warren status` shows it"));
             }
             Finding reason = startProblem;
@@ -283,7 +278,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 SavedNode saved = created.node();
                 files.saveInterface(config.interfaceName(), tunnel.interfaceName());
                 files.saveRecords(saved.cluster(), saved.own(), saved.others());
-                node = JoinedNode.start(host, config, saved, files);
+                Restart start = new Restart(saved, saved.own().content().instance());
+                node = JoinedNode.start(host, config, start, files);
             } catch (IOException e) {
                 unanswered = maker.unansweredAttempt();
                 resources.undo(e);
@@ -311,7 +307,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     @Override
-    public NodeApiHandler node() throws RefusedException {
+    public NodeApi node() throws RefusedException {
         return running().api();
     }
 
@@ -370,19 +366,19 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public Status status() {
-        Finding state = stateProblem;
-        List<Finding> problems =
-                Stream.of(state, joinFailure, metricsListener.problem())
-                        .flatMap(Stream::ofNullable)
-                        .toList();
         Finding reason = startProblem;
         JoinedNode node = joined;
         if (node != null) {
             return node.status();
         }
-        return reason == null
-                ? Status.uninitialised(List.of()).withFindings(problems)
-                : Status.failed(reason.line()).withFindings(List.of(reason));
+        if (reason != null) {
+            return Status.failed(reason.line()).withFindings(List.of(reason));
+        }
+        List<Finding> problems =
+                Stream.of(stateProblem, joinFailure, metricsListener.problem())
+                        .flatMap(Stream::ofNullable)
+                        .toList();
+        return Status.uninitialised(List.of()).withFindings(problems);
     }
 
     @Override

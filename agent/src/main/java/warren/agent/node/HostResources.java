@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.ContainerRecovery;
@@ -68,15 +69,15 @@ final class HostResources {
         files.directory().delete(NodeFiles.PENDING_JOIN);
         files.forget();
         tunnel.remove();
-        deleteContainerLinks();
+        // A node that could not run has not detached its containers.
+        deleteLinks(NodeNetwork::isContainerLink);
         clearKernel();
     }
 
-    /// A node that could not run has not detached its containers.
-    private void deleteContainerLinks() throws IOException {
+    void deleteLinks(Predicate<Link> which) throws IOException {
         try (Kernel kernel = host.openKernel()) {
             for (Link link : kernel.snapshot().links()) {
-                if (NodeNetwork.isContainerLink(link)) {
+                if (which.test(link)) {
                     kernel.apply(new Change.DeleteLink(link.index()));
                 }
             }
@@ -130,13 +131,10 @@ final class HostResources {
         try {
             host.refuseTakenTunnelPort(config.tunnelPort());
         } catch (SocketException e) {
+            String error =
+                    "cannot use UDP " + config.tunnelPort() + " for the tunnel: " + e.getMessage();
             throw new RefusedException(
-                    new Problem(
-                            "cannot use UDP "
-                                    + config.tunnelPort()
-                                    + " for the tunnel: "
-                                    + e.getMessage(),
-                            "choose another port in " + AgentConfig.FILE));
+                    new Problem(error, "choose another port in " + AgentConfig.FILE));
         }
     }
 }

@@ -21,17 +21,20 @@ final class JoinSeeds {
             return listed;
         }
         try {
-            return Stream.concat(
-                            Stream.of(
-                                    HostPort.parse(UserText.value(via), listed.getFirst().port())),
-                            listed.stream())
-                    .distinct()
-                    .limit(JoinToken.MAX_SEEDS)
-                    .toList();
+            HostPort first = HostPort.parse(UserText.value(via), listed.getFirst().port());
+            return merge(List.of(first), listed);
         } catch (IllegalArgumentException e) {
             throw new RefusedException(
                     new Problem("invalid --via: " + e.getMessage(), "write HOST[:PORT]"));
         }
+    }
+
+    /// Both lists in order, without duplicates, and cut to the number that a token can hold.
+    static List<HostPort> merge(List<HostPort> first, List<HostPort> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .distinct()
+                .limit(JoinToken.MAX_SEEDS)
+                .toList();
     }
 
     /// Null if a public address was tried.

@@ -16,7 +16,6 @@ import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
-import warren.cluster.node.MemberState;
 import warren.control.Finding;
 import warren.control.Membership;
 import warren.control.Problem;
@@ -39,10 +38,11 @@ final class JoinedNode implements AutoCloseable {
     private final NodeComponents components;
 
     private @Nullable Closeable events;
-    private volatile long instance;
+    private final long instance;
 
-    private JoinedNode(NodeComponents components) {
+    private JoinedNode(NodeComponents components, long instance) {
         this.components = components;
+        this.instance = instance;
     }
 
     /// What the API asks of this node.
@@ -55,46 +55,40 @@ final class JoinedNode implements AutoCloseable {
     }
 
     Status status() {
-        return components.report.status(
-                components.diagnostics.health().assess(), components.keyRotation.status());
+        var health = components.diagnostics.health().assess();
+        return components.report.status(health, components.keyRotation.status());
     }
 
     /// Starts a node whose files are saved.
-    static JoinedNode start(Host host, AgentConfig config, SavedNode node, NodeFiles files)
-            throws IOException {
-        return start(host, config, new Restart(node, node.own().content().instance()), files);
-    }
-
     static JoinedNode start(Host host, AgentConfig config, Restart restart, NodeFiles files)
             throws IOException {
-        SavedNode node = restart.node();
-        JoinedNode joined = make(host, config, node, files);
-        joined.instance = restart.instance();
-        if (node.own().content().instance() != restart.instance()) {
-            joined.components.gossip.names().deferUntilNewRecord();
+        JoinedNode joined =
+                new JoinedNode(create(host, config, restart.node(), files), restart.instance());
+        joined.startComponents();
+        return joined;
+    }
+
+    private void startComponents() throws IOException {
+        if (components.node.own().content().instance() != instance) {
+            components.gossip.names().deferUntilNewRecord();
         }
         try {
-            joined.events = host.watch(joined.components::kernelChanged);
-            joined.components.gossip.start();
+            events = components.host.watch(components::kernelChanged);
+            components.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
-            joined.components.joinServer.open(config.joinPort());
-            joined.components.paths.start();
-            joined.components.secretRotator.start();
+            components.joinServer.open(components.config.joinPort());
+            components.paths.start();
+            components.secretRotator.start();
         } catch (IOException e) {
             try {
-                joined.close();
+                close();
             } catch (IOException second) {
                 e.addSuppressed(second);
             }
             throw e;
         }
-        joined.components.reconciler.start();
-        joined.components.diagnostics.start();
-        joined.startDocker();
-        return joined;
-    }
-
-    private void startDocker() {
+        components.reconciler.start();
+        components.diagnostics.start();
         try {
             components.docker.start();
         } catch (IOException e) { // the node runs all the same
@@ -103,13 +97,13 @@ final class JoinedNode implements AutoCloseable {
     }
 
     /// A damaged file is found here: nothing stays open then.
-    private static JoinedNode make(Host host, AgentConfig config, SavedNode node, NodeFiles files)
-            throws IOException {
+    private static NodeComponents create(
+            Host host, AgentConfig config, SavedNode node, NodeFiles files) throws IOException {
         Kernel kernel = host.openKernel();
         Attacher attacher = null;
         try {
             attacher = host.openAttacher();
-            return new JoinedNode(new NodeComponents(host, config, node, files, kernel, attacher));
+            return new NodeComponents(host, config, node, files, kernel, attacher);
         } catch (IOException e) {
             if (attacher != null) {
                 attacher.close();
@@ -138,21 +132,14 @@ final class JoinedNode implements AutoCloseable {
         }
     }
 
-    /// Reports when an earlier agent of this node started.
-    void startedBefore(long epochSeconds) {
-        components.clock.startedAt(epochSeconds);
-    }
-
     /// Publishes the record of this start, unless that has been done.
     void catchUp() {
         if (components.gossip.view().own().content().instance() != instance) {
+            int port = components.config.joinPort();
             components.gossip.publish(
-                    content ->
-                            content.restarted(
-                                            instance,
-                                            content.wireguardKey(),
-                                            components.config.joinPort())
-                                    .withSequence(content.sequence()));
+                    it ->
+                            it.restarted(instance, it.wireguardKey(), port)
+                                    .withSequence(it.sequence()));
         }
     }
 
@@ -211,11 +198,7 @@ final class JoinedNode implements AutoCloseable {
 
     private boolean hasPeers() {
         return components.rejoiner.exclusionReason() == null
-                && components.gossip.view().members().stream()
-                        .anyMatch(
-                                it ->
-                                        it.state() != MemberState.LEFT
-                                                && it.state() != MemberState.FORGOTTEN);
+                && !components.gossip.view().listed().isEmpty();
     }
 
     /// Peers do not acknowledge a leave, so contact is checked just before it.

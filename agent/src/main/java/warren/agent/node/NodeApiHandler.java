@@ -56,7 +56,7 @@ import warren.control.WhyRequest;
 import warren.net.IpPrefix;
 
 /// Answers what the API asks of a node. Thread-safe.
-public record NodeApiHandler(
+record NodeApiHandler(
         LiveMap map,
         GossipLoop gossip,
         Rejoiner rejoiner,

@@ -256,13 +256,7 @@ final class NodeComponents {
     }
 
     private void registerFindings() {
-        health.add(
-                Check.AGENT,
-                () -> {
-                    List<Finding> found =
-                            reconciler.problems(); // a failed pass explains the socket
-                    return found.isEmpty() ? gossip.listenProblems() : found;
-                });
+        health.add(Check.AGENT, this::agentProblems);
         health.add(Check.AGENT, host::outdatedProcesses);
         health.add(Check.MEMBER, rejoiner::problems);
         health.add(
@@ -289,6 +283,12 @@ final class NodeComponents {
         health.add(Check.CONTAINERS, cni::problems);
         health.add(Check.CONTAINERS, networks::problems);
         health.add(Check.CONTAINERS, names::problems);
+    }
+
+    /// A failed pass also explains why gossip cannot listen.
+    private List<Finding> agentProblems() {
+        List<Finding> found = reconciler.problems();
+        return found.isEmpty() ? gossip.listenProblems() : found;
     }
 
     List<Container> containers() {
@@ -328,7 +328,7 @@ final class NodeComponents {
 
         @Override
         public void foreignRecord(long instance) {
-            clock.foreign(instance);
+            clock.earlierStart(instance);
         }
 
         @Override

@@ -85,10 +85,7 @@ record NodeEndpoints(
     }
 
     private static void refuseUnreachable(HostPort endpoint) throws RefusedException {
-        if (!endpoint.isLiteral()) {
-            return;
-        }
-        if (HostNetwork.isLocal(endpoint.address().toInetAddress())) {
+        if (endpoint.isLiteral() && HostNetwork.isLocal(endpoint.address().toInetAddress())) {
             throw new RefusedException(
                     new Problem(
                             "no other machine reaches this node at " + endpoint.host(),

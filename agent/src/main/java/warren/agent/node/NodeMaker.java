@@ -23,6 +23,7 @@ import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinFailure;
+import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -108,16 +109,7 @@ final class NodeMaker {
                 new ClusterDescriptor(cluster, name, network, secret.number());
         NodeRecord record = keys.sign(content(settings, keys, cluster, secret.tag()), cluster);
         files.saveKeys(keys.identity, keys.tunnelKey, cluster, List.of(secret), settings);
-        return new NewNode(
-                new SavedNode(
-                        keys.identity,
-                        keys.tunnelKey,
-                        List.of(secret),
-                        settings,
-                        descriptor,
-                        record,
-                        List.of()),
-                null);
+        return new NewNode(keys.node(secret, settings, descriptor, record, List.of()), null);
     }
 
     NewNode joining(JoinRequest request) throws IOException {
@@ -125,11 +117,8 @@ final class NodeMaker {
         boolean invited = Invitation.hasPrefix(request.token());
         JoinToken token = invited ? redeem(request) : token(request.token());
         if (!invited) {
-            token =
-                    new JoinToken(
-                            token.cluster(),
-                            token.secret(),
-                            JoinSeeds.of(request.via(), token.seeds()));
+            List<HostPort> seeds = JoinSeeds.of(request.via(), token.seeds());
+            token = new JoinToken(token.cluster(), token.secret(), seeds);
         }
         files.allowOverlap(request.allowOverlap());
         try {
@@ -138,19 +127,18 @@ final class NodeMaker {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw new RefusedException(
-                    invited && e.reason() == JoinFailure.OUTDATED
-                            ? new Problem(
-                                    "cannot join: the secret was rotated meanwhile",
-                                    "try again",
-                                    true)
-                            : new Problem(
-                                    "cannot join: " + e.getMessage(),
-                                    e.reason() == null && !invited
-                                            ? JoinSeeds.natHint("token", token.seeds())
-                                            : null,
-                                    e.reason() == null));
+            throw new RefusedException(failure(e, invited, token));
         }
+    }
+
+    private static Problem failure(
+            JoinDialer.NotJoinedException e, boolean invited, JoinToken token) {
+        if (invited && e.reason() == JoinFailure.OUTDATED) {
+            return new Problem("cannot join: the secret was rotated meanwhile", "try again", true);
+        }
+        boolean unanswered = e.reason() == null;
+        String hint = unanswered && !invited ? JoinSeeds.natHint("token", token.seeds()) : null;
+        return new Problem("cannot join: " + e.getMessage(), hint, unanswered);
     }
 
     /// Exchanges the invitation for a token, and makes its identity that of the current attempt.
@@ -174,11 +162,8 @@ final class NodeMaker {
 
     private NewNode joining(JoinToken token, NodeSettings settings) throws IOException {
         Keys keys = keysFor(token.cluster());
-        OwnRecord record =
-                new OwnRecord(
-                        keys,
-                        token.cluster(),
-                        content(settings, keys, token.cluster(), token.secret().tag()));
+        NodeContent content = content(settings, keys, token.cluster(), token.secret().tag());
+        OwnRecord record = new OwnRecord(keys, token.cluster(), content);
         files.saveKeys(
                 keys.identity, keys.tunnelKey, token.cluster(), List.of(token.secret()), settings);
         JoinDialer.Welcome welcome = join(token, keys.identity, record);
@@ -189,15 +174,7 @@ final class NodeMaker {
                         .filter(each -> !each.record().id().equals(self))
                         .toList();
         return new NewNode(
-                new SavedNode(
-                        keys.identity,
-                        keys.tunnelKey,
-                        List.of(token.secret()),
-                        settings,
-                        cluster,
-                        record.newest,
-                        others),
-                welcome);
+                keys.node(token.secret(), settings, cluster, record.newest, others), welcome);
     }
 
     /// Joins the cluster. Starts the tunnel's process first: the member that admits this node sends
@@ -205,12 +182,8 @@ final class NodeMaker {
     private JoinDialer.Welcome join(JoinToken token, Identity identity, OwnRecord record)
             throws IOException {
         startTunnel();
-        return new JoinDialer(
-                        host,
-                        token.cluster(),
-                        token.secret(),
-                        identity,
-                        network -> joinRefusal(network, token, record.newest))
+        JoinInitiator.Objection objection = network -> joinRefusal(network, token, record.newest);
+        return new JoinDialer(host, token.cluster(), token.secret(), identity, objection)
                 .join(token.seeds(), record::above);
     }
 
@@ -225,11 +198,10 @@ final class NodeMaker {
     /// Waits for as long as the tunnel is starting, however slow the machine is.
     private void startTunnel() throws IOException {
         Tunnel tunnel = host.tunnel();
-        boolean started = false;
-        while (!started) {
+        while (true) {
             try {
                 tunnel.ensure();
-                started = true;
+                return;
             } catch (IOException e) {
                 if (!tunnel.isStarting()) {
                     throw e;
@@ -289,12 +261,10 @@ final class NodeMaker {
 
     private NodeContent content(NodeSettings settings, Keys keys, ClusterId cluster, int secretTag)
             throws RefusedException {
+        List<IpPrefix> overlay =
+                List.of(NodeAddress.nodes(cluster), NodeAddress.containers(cluster));
         List<HostPort> endpoints =
-                new LocalEndpoints(
-                                settings.endpoints(),
-                                List.of(
-                                        NodeAddress.nodes(cluster),
-                                        NodeAddress.containers(cluster)))
+                new LocalEndpoints(settings.endpoints(), overlay)
                         .of(new HostNetwork(snapshot), config.tunnelPort());
         NodeContent content;
         try {
@@ -376,6 +346,16 @@ final class NodeMaker {
 
         NodeRecord sign(NodeContent content, ClusterId cluster) {
             return NodeRecord.sign(content, identity, cluster);
+        }
+
+        SavedNode node(
+                ClusterSecret secret,
+                NodeSettings settings,
+                ClusterDescriptor cluster,
+                NodeRecord own,
+                List<KnownNode> others) {
+            return new SavedNode(
+                    identity, tunnelKey, List.of(secret), settings, cluster, own, others);
         }
     }
 }

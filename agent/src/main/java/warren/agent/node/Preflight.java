@@ -43,16 +43,7 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
                     ProblemCode.JOIN_PORT_IN_USE,
                     "TCP " + config.joinPort(),
                     () -> host.refuseTakenJoinPort(config.joinPort()));
-            List<IpAddress> addresses = new HostNetwork(snapshot).ownAddresses();
-            report.add(
-                    CheckResult.of(
-                            "endpoint",
-                            "this host has the addresses " + addresses,
-                            addresses.isEmpty()
-                                    ? ProblemCode.NO_ENDPOINT.of(
-                                            "this host has no address that other nodes can reach",
-                                            "add one, or pass --endpoint to `warren init` or `warren join`")
-                                    : null));
+            report.add(endpoint(new HostNetwork(snapshot).ownAddresses()));
         }
         report.add(
                 CheckResult.inconclusive(
@@ -65,16 +56,23 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
         String kind = host.tunnel().kind();
         // The agent's unit has a private /dev; only the tunnel's unit gets the device.
         boolean sandboxed = System.getenv("WARREN_SYSTEMD") != null;
-        return CheckResult.of(
-                "WireGuard",
-                kind,
-                kind.equals("kernel") || sandboxed || Files.isWritable(Path.of("/dev/net/tun"))
-                        ? null
-                        : ProblemCode.TUN_UNAVAILABLE
-                                .of(
-                                        "the userspace tunnel needs /dev/net/tun",
-                                        "pass that device into this container, or load the module")
-                                .withCommand("modprobe tun"));
+        if (kind.equals("kernel") || sandboxed || Files.isWritable(Path.of("/dev/net/tun"))) {
+            return CheckResult.passed("WireGuard", kind);
+        }
+        Finding noTun =
+                ProblemCode.TUN_UNAVAILABLE.of(
+                        "the userspace tunnel needs /dev/net/tun",
+                        "pass that device into this container, or load the module");
+        return CheckResult.of("WireGuard", kind, noTun.withCommand("modprobe tun"));
+    }
+
+    private static CheckResult endpoint(List<IpAddress> addresses) {
+        Finding none =
+                ProblemCode.NO_ENDPOINT.of(
+                        "this host has no address that other nodes can reach",
+                        "add one, or pass --endpoint to `warren init` or `warren join`");
+        String summary = "this host has the addresses " + addresses;
+        return CheckResult.of("endpoint", summary, addresses.isEmpty() ? none : null);
     }
 
     private static void port(DoctorReport report, ProblemCode code, String about, PortTest test) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.invitation.Redeemer;
 import warren.agent.member.GossipLoop;
@@ -17,7 +16,6 @@ import warren.agent.reconcile.Reconciler;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SettingsFile;
 import warren.cluster.join.Invitation;
-import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
@@ -82,10 +80,7 @@ record RepeatedJoin(
     }
 
     private Set<NodeId> alivePeers() {
-        return gossip.view().members().stream()
-                .filter(it -> it.state() == MemberState.ALIVE)
-                .map(Member::id)
-                .collect(Collectors.toSet());
+        return gossip.view().alive().stream().map(Member::id).collect(Collectors.toSet());
     }
 
     private static Target target(String text) throws RefusedException {
@@ -99,8 +94,7 @@ record RepeatedJoin(
     }
 
     private boolean isAnyPeerMissing() {
-        return gossip.view().members().stream()
-                .anyMatch(it -> it.state().isListed() && it.state() != MemberState.ALIVE);
+        return gossip.view().listed().stream().anyMatch(it -> it.state() != MemberState.ALIVE);
     }
 
     /// These options take effect only on a new node, so they must match what this one has.
@@ -148,22 +142,20 @@ record RepeatedJoin(
 
     private static Problem failure(JoinDialer.NotJoinedException e) {
         String hint =
-                e.reason() == null
-                        ? "start that member's agent and open its TCP port, or add `--via HOST`"
-                        : e.reason() == JoinFailure.WRONG_SECRET
-                                ? "compare `warren status` and `warren secret status` on both nodes"
-                                : null;
+                switch (e.reason()) {
+                    case null ->
+                            "start that member's agent and open its TCP port, or add `--via HOST`";
+                    case WRONG_SECRET ->
+                            "compare `warren status` and `warren secret status` on both nodes";
+                    default -> null;
+                };
         return new Problem("cannot reconnect: " + e.getMessage(), hint, e.reason() == null);
     }
 
     /// No record may advertise an address given with `--via`, so recovery needs it after a restart.
     private void saveSeeds(List<HostPort> seeds) throws IOException {
         NodeSettings old = settings.current();
-        List<HostPort> merged =
-                Stream.concat(seeds.stream(), old.seeds().stream())
-                        .distinct()
-                        .limit(JoinToken.MAX_SEEDS)
-                        .toList();
+        List<HostPort> merged = JoinSeeds.merge(seeds, old.seeds());
         if (!merged.equals(old.seeds())) {
             settings.save(new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
         }

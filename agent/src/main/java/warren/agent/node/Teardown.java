@@ -10,13 +10,10 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerFile;
 import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.host.Host;
-import warren.agent.kernel.Change;
-import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NetworkNamespace;
-import warren.linux.route.Link;
 
 /// Removes what a stopped agent leaves running, without changing the node's state.
 public final class Teardown {
@@ -27,19 +24,11 @@ public final class Teardown {
         try (Closeable _ = () -> CniEngine.uninstall(files);
                 Closeable _ = () -> removeDnsRules(files)) {
             Files.deleteIfExists(config.runDirectory().resolve("relay/members")); // stops the relay
-            deleteLinks(host); // first, so that nothing is forwarded without the firewall rules
-            new HostResources(host, config, files).clearKernel();
-        }
-    }
-
-    /// A userspace tunnel exits when its link is deleted.
-    private static void deleteLinks(Host host) throws IOException {
-        try (Kernel kernel = host.openKernel()) {
-            for (Link link : kernel.snapshot().links()) {
-                if (Snapshot.isOurs(link)) {
-                    kernel.apply(new Change.DeleteLink(link.index()));
-                }
-            }
+            HostResources resources = new HostResources(host, config, files);
+            // Links first, so that nothing is forwarded without the firewall rules. A userspace
+            // tunnel exits when its link is deleted.
+            resources.deleteLinks(Snapshot::isOurs);
+            resources.clearKernel();
         }
     }
 

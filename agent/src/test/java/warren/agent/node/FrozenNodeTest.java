@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.Agent;
+import warren.agent.api.NodeApi;
 import warren.agent.container.Containers;
 import warren.agent.container.FakeAttacher;
 import warren.agent.container.Lease;
@@ -52,7 +54,7 @@ final class FrozenNodeTest {
     void reportsWhatTheEarlierReleaseReported() throws IOException {
         agent.configure("secret-rotation = 90d\n");
         agents.pass(Duration.ofSeconds(1));
-        NodeApiHandler node = agent.daemon().node();
+        NodeApi node = agent.daemon().node();
 
         assertEquals(reported("/invitations/0"), json(node.invitations().list().getFirst()));
         assertEquals(reported("/networks/networks"), json(node.networks().list()).get("networks"));

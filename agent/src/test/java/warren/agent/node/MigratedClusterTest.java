@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
+import warren.agent.api.NodeApi;
 import warren.agent.member.Rejoiner;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
@@ -148,7 +149,7 @@ final class MigratedClusterTest {
         }
     }
 
-    private NodeApiHandler node(String name) throws IOException {
+    private NodeApi node(String name) throws IOException {
         return nodes.get(name).daemon().node();
     }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
+import warren.agent.api.NodeApi;
 import warren.agent.host.GossipSocket;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.FastCurves;
@@ -65,7 +66,7 @@ final class RecordLimitsTest {
     void aFullRecordRefusesAddressesAndTrustButStillRotates() throws IOException {
         Agents.Agent a = agents.new Agent("a");
         a.daemon().init(new InitRequest("a", null, endpoints(190)));
-        NodeApiHandler node = a.daemon().node();
+        NodeApi node = a.daemon().node();
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         assertTooLong(
                 () -> {
