@@ -13,6 +13,6 @@ public interface GossipSocket extends Closeable {
 
     boolean isOpen();
 
-    /// Sends without a guarantee. The gossip core sees every failure as packet loss.
+    /// Sends on a best-effort basis. The gossip core sees every failure as packet loss.
     void send(IpAddress to, byte[] payload);
 }

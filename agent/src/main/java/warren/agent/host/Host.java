@@ -45,7 +45,7 @@ public interface Host extends InstantSource {
     /// A cryptographically strong source.
     RandomGenerator random();
 
-    /// Verifies records. Simulated hosts share one judge, so that each record is verified only
+    /// Verifies records. Simulated hosts share one verifier, so that each record is verified only
     /// once.
     default RecordJudge recordVerifier(ClusterId cluster) {
         return new RecordJudge(cluster);
@@ -84,16 +84,17 @@ public interface Host extends InstantSource {
     /// Runs a test on a thread inside a container's network namespace; false if that is gone.
     boolean testInside(Path netns, BooleanSupplier test);
 
-    /// Sends a datagram that begins a new exchange, so that firewalls on the way judge it anew.
+    /// Sends a datagram that starts a new flow, so that firewalls on the path evaluate their rules
+    /// again.
     void sendNewFlow(IpAddress address);
 
     /// Opens a UDP socket for path probes on all addresses, and starts to receive.
     ProbeSocket openProbes(ProbeSocket.Receiver receiver) throws IOException;
 
-    /// Makes sure that a process forwards for those whom the file `members` in `directory` lists.
-    /// Call it from one thread.
+    /// Ensures that a relay process forwards for the nodes listed in the file `members` in
+    /// `directory`. Call it from one thread.
     ///
-    /// @return whether it does so already
+    /// @return whether the relay is already running
     boolean relay(Path directory) throws IOException;
 
     /// Why the agent, tunnel or relay still runs an earlier build, one sentence each. Any thread.
@@ -107,7 +108,7 @@ public interface Host extends InstantSource {
     /// Accepts join exchanges on every address of the host, IPv4 and IPv6.
     Closeable listen(int port, JoinHandler handler) throws IOException;
 
-    /// Prepares to answer DNS queries, on the host and inside containers.
+    /// Creates the listeners for DNS queries, on the host and inside containers.
     DnsListeners openDns(DnsHandler handler) throws IOException;
 
     /// Checks the join port before the machine becomes a node.
@@ -118,6 +119,6 @@ public interface Host extends InstantSource {
     /// Checks the tunnel's UDP port in the same way.
     void refuseTakenTunnelPort(int port) throws IOException;
 
-    /// Zero if there is no such link.
+    /// The link's traffic counters; zero if there is no such link.
     ByteCounts linkBytes(String name) throws IOException;
 }

@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A newcomer's connection to a member. Reads fail once the time limit of a join exchange has
+/// A joining node's connection to a member. Reads fail once the time limit of a join exchange has
 /// passed. Not thread-safe.
 public interface JoinConnection extends Closeable {
     void write(byte[] bytes) throws IOException;

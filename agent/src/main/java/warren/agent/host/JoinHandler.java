@@ -7,14 +7,14 @@ import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.net.IpAddress;
 
-/// Serves the join port: answers newcomers and admits them. Thread-safe.
+/// Serves the join port: answers joining nodes and admits them. Thread-safe.
 public interface JoinHandler {
     /// Creates the responder for one connection.
     ///
-    /// @throws UncheckedIOException if this node admits nobody
+    /// @throws UncheckedIOException if this node does not accept joins
     JoinResponder responder();
 
-    /// Admits a newcomer that proved that it holds the secret. Returns when it is a peer of the
+    /// Admits a node that has proved that it holds the secret. Returns when it is a peer of the
     /// tunnel.
     ///
     /// @param source the address from which it connected

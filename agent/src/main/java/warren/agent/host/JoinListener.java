@@ -30,14 +30,13 @@ import warren.net.IpAddress;
 /// The member's side of the join exchange. It listens on the underlay and serves each connection on
 /// its own virtual thread, with limits on number, rate and time.
 ///
-/// Anybody may connect. A connection counts among the [PendingConnections] until it has proved that
-/// it holds
-/// the current secret. Only then does it count against [#MAX_JOINERS] and the rate limit, so
-/// strangers cannot use these up.
+/// Any host may connect. A connection stays in the [PendingConnections] until it has proved that it
+/// holds the current secret. Only then does it count against [#MAX_JOINERS] and the rate limit, so
+/// unauthenticated clients cannot exhaust them.
 final class JoinListener implements Closeable {
     private static final Logger LOG = System.getLogger(JoinListener.class.getName());
 
-    /// How many newcomers are admitted at the same time. Each may hold a message of 16 KB. If a
+    /// How many nodes are admitted at the same time. Each may hold a message of 16 KB. If a
     /// thousand nodes start at once, the refused ones try again with jitter.
     private static final int MAX_JOINERS = 64;
 
@@ -46,21 +45,21 @@ final class JoinListener implements Closeable {
     /// The pause after a failed `accept`, for example when the process has no free descriptors.
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(200);
 
-    /// How often connections that exceeded their time are closed.
+    /// How often connections that are past their deadline are closed.
     private static final Duration REAP_PERIOD = Duration.ofSeconds(1);
 
-    /// The log gets at most one line about failed joins per interval, since strangers can cause any
-    /// number of failures.
+    /// The log gets at most one line about failed joins per interval, since unauthenticated clients
+    /// can cause any number of failures.
     private static final long LINE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The longest message of a newcomer is its record with a proof.
+    /// The longest message of a joining node is its record with a proof.
     private static final int CHUNK = 2 << 10;
 
     private final ServerSocket server;
     private final JoinHandler handler;
     private final JoinLimiter limiter = new JoinLimiter();
     private final PendingConnections pending = new PendingConnections();
-    private final Semaphore free = new Semaphore(MAX_JOINERS);
+    private final Semaphore joinPermits = new Semaphore(MAX_JOINERS);
 
     /// The deadline of each connection. Reads have a timeout of their own. A write to a client that
     /// does not read has none, so another thread closes such a connection.
@@ -75,10 +74,10 @@ final class JoinListener implements Closeable {
 
     static JoinListener start(int port, JoinHandler handler) throws IOException {
         ServerSocket server = bind(port);
-        JoinListener joins = new JoinListener(server, handler);
-        Thread.ofVirtual().name("join-accept").start(joins::accept);
-        Thread.ofVirtual().name("join-reap").start(joins::reap);
-        return joins;
+        JoinListener listener = new JoinListener(server, handler);
+        Thread.ofVirtual().name("join-accept").start(listener::accept);
+        Thread.ofVirtual().name("join-reap").start(listener::reap);
+        return listener;
     }
 
     static void refuseTaken(int port) throws IOException {
@@ -104,11 +103,11 @@ final class JoinListener implements Closeable {
             try {
                 Socket socket = server.accept();
                 lastFailure = null;
-                take(socket);
+                dispatch(socket);
             } catch (IOException e) {
                 String failure = String.valueOf(e.getMessage());
                 if (!server.isClosed() && !failure.equals(lastFailure)) {
-                    LOG.log(Level.WARNING, "join not accepted reason={0}", failure);
+                    LOG.log(Level.WARNING, "cannot accept a join connection reason={0}", failure);
                 }
                 lastFailure = failure;
                 if (!pause(ACCEPT_PAUSE)) {
@@ -118,7 +117,7 @@ final class JoinListener implements Closeable {
         }
     }
 
-    /// Closes connections that exceeded their time, whatever they wait for.
+    /// Closes connections that are past their deadline, even if they are blocked in a write.
     private void reap() {
         while (!server.isClosed() && pause(REAP_PERIOD)) {
             long nowNanos = System.nanoTime();
@@ -135,11 +134,11 @@ final class JoinListener implements Closeable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "join not closed reason={0}", e.getMessage());
+            LOG.log(Level.DEBUG, "cannot close a join connection reason={0}", e.getMessage());
         }
     }
 
-    /// Returns false if the thread should end.
+    /// Returns false if the thread should exit.
     private static boolean pause(Duration time) {
         try {
             Thread.sleep(time);
@@ -150,7 +149,7 @@ final class JoinListener implements Closeable {
         }
     }
 
-    private void take(Socket socket) {
+    private void dispatch(Socket socket) {
         IpAddress source = IpAddress.of(socket.getInetAddress());
         Socket oldest = pending.add(socket, JoinLimiter.source(source));
         if (oldest != null) {
@@ -191,7 +190,7 @@ final class JoinListener implements Closeable {
         private final JoinResponder responder;
         private final IpAddress source;
         private final long deadlineNanos;
-        private boolean over;
+        private boolean finished;
 
         Exchange(Socket socket, JoinResponder responder, IpAddress source, long deadlineNanos) {
             this.socket = socket;
@@ -203,7 +202,7 @@ final class JoinListener implements Closeable {
         void run() throws IOException {
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
-            while (!over) {
+            while (!finished) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (millis <= 0) {
                     throw new SocketTimeoutException("too slow");
@@ -214,12 +213,12 @@ final class JoinListener implements Closeable {
                         read < 0
                                 ? responder.onEnd()
                                 : responder.onBytes(Arrays.copyOf(chunk, read));
-                follow(steps.iterator());
-                over |= read < 0;
+                execute(steps.iterator());
+                finished |= read < 0;
             }
         }
 
-        private void follow(Iterator<JoinStep> steps) throws IOException {
+        private void execute(Iterator<JoinStep> steps) throws IOException {
             OutputStream out = socket.getOutputStream();
             while (steps.hasNext()) {
                 switch (steps.next()) {
@@ -227,28 +226,28 @@ final class JoinListener implements Closeable {
                     case JoinStep.Install install -> admit(install);
                     case JoinStep.Failed(_, String message, _) -> {
                         logFailure(source, message);
-                        over = true;
+                        finished = true;
                     }
-                    case JoinStep.Done _ -> over = true;
+                    case JoinStep.Done _ -> finished = true;
                     case JoinStep.Joined _ ->
                             throw new IllegalStateException("a responder does not join");
                 }
             }
         }
 
-        /// Moves the connection from the strangers to the newcomers, and admits the node. The place
-        /// is free again once everything is written.
+        /// Admits the node. Its connection is no longer pending, and counts against [#MAX_JOINERS]
+        /// until the whole response is written.
         private void admit(JoinStep.Install wanted) throws IOException {
             if (!pending.remove(socket)
                     || !limiter.admit(System.nanoTime())
-                    || !free.tryAcquire()) {
+                    || !joinPermits.tryAcquire()) {
                 throw new IOException("too many joins at once");
             }
             try {
                 handler.install(wanted, source);
-                follow(responder.installed());
+                execute(responder.installed());
             } finally {
-                free.release();
+                joinPermits.release();
             }
         }
     }

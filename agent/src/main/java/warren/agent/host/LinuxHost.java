@@ -48,7 +48,7 @@ import warren.net.IpAddress;
 public final class LinuxHost implements Host {
     private static final Logger LOG = System.getLogger(LinuxHost.class.getName());
 
-    /// Nobody listens there, by custom.
+    /// Unused by convention.
     private static final int TRACEROUTE_PORT = 33434;
 
     private final Tunnel tunnel;
@@ -119,7 +119,7 @@ public final class LinuxHost implements Host {
     private static void receive(NetworkMonitor events, Consumer<NetworkEvent> changed) {
         try {
             for (var event = events.receive(); event != null; event = events.receive()) {
-                if (matters(event)) {
+                if (isRelevant(event)) {
                     changed.accept(event);
                 }
             }
@@ -131,8 +131,9 @@ public final class LinuxHost implements Host {
         }
     }
 
-    /// Neighbours come and go by themselves, but for those that VXLAN needs: they are link-local.
-    private static boolean matters(NetworkEvent event) {
+    /// Ignores routine neighbour changes. Only the removal of an entry that VXLAN needs matters,
+    /// and those are link-local.
+    private static boolean isRelevant(NetworkEvent event) {
         return switch (event) {
             case NetworkEvent.NeighbourChanged _ -> false;
             case NetworkEvent.NeighbourRemoved gone ->
@@ -147,13 +148,13 @@ public final class LinuxHost implements Host {
         return UdpGossipSocket.open(address, port, receiver);
     }
 
-    /// The JDK sends ICMP echo requests where it may open raw sockets, as root.
+    /// The JDK sends ICMP echo requests if it can open raw sockets, as it can under root.
     @Override
     public boolean isAnswering(IpAddress address, Duration timeout) {
         try {
             return address.toInetAddress().isReachable((int) timeout.toMillis());
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "not pinged to={0} reason={1}", address, e.getMessage());
+            LOG.log(Level.DEBUG, "ping failed to={0} reason={1}", address, e.getMessage());
             return false;
         }
     }
@@ -174,7 +175,7 @@ public final class LinuxHost implements Host {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[1], 1, to));
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "nothing sent to={0} reason={1}", address, e.getMessage());
+            LOG.log(Level.DEBUG, "datagram not sent to={0} reason={1}", address, e.getMessage());
         }
     }
 

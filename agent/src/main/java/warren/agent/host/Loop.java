@@ -4,11 +4,11 @@ package warren.agent.host;
 import java.io.IOException;
 import java.time.Duration;
 
-/// A thread that owns state. It runs the work sent to it, in order, and its duty at the times that
-/// the duty asks for. Everything here except [#dueBy] and the duty is thread-safe.
+/// A thread that owns state. It runs the work sent to it, in order, and its [TimerHandler] at the
+/// times that the handler requests. All methods except [#dueBy] are thread-safe.
 ///
-/// If a piece of work fails, the loop logs it and goes on. The next duty rebuilds the state from
-/// what it finds.
+/// If a piece of work fails, the loop logs it and continues. The next run of the timer handler
+/// rebuilds the state from what it finds.
 public interface Loop {
     /// The loop's periodic work.
     interface TimerHandler {
@@ -23,26 +23,27 @@ public interface Loop {
         T run() throws IOException;
     }
 
-    /// Work that nobody waits for.
+    /// Work without a result.
     interface Task {
         void run() throws IOException;
     }
 
     void start();
 
-    /// Ends the loop after the current piece of work, and waits for that.
+    /// Stops the loop after the current piece of work, and waits for that.
     void stop(Duration timeout);
 
-    /// Whether the loop was started and has not ended.
+    /// Whether the loop was started and has not exited.
     boolean isRunning();
 
-    /// Whether the loop has been inside one piece of work for so long, or has died. Does not wait.
+    /// Whether the loop has been inside one piece of work for longer than `timeout`, or has died.
+    /// Does not wait.
     boolean isStalled(Duration timeout);
 
-    /// Runs the duty at `atNanos`, unless it is due earlier anyway. Called on the loop.
+    /// Runs the timer handler at `atNanos`, unless it is due earlier anyway. Called on the loop.
     void dueBy(long atNanos);
 
-    /// Sends work that may be dropped if the loop is far behind.
+    /// Queues work that may be dropped if the loop is far behind.
     ///
     /// @return whether the work was accepted
     boolean offer(Task task);

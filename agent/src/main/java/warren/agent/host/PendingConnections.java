@@ -10,13 +10,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpPrefix;
 
-/// Connections that have not yet proved that they hold the cluster secret. New ones always get a
-/// place: if all are taken, the source with the most connections loses its oldest one. So idle
-/// connections from a few sources harm only those sources. Even against many sources, a newcomer
-/// has the time that it takes them to open [#CAPACITY] connections. Thread-safe: guarded by its own
-/// lock.
+/// Connections that have not yet proved that they hold the cluster secret. A new one is always
+/// accepted: if the table is full, the source with the most connections loses its oldest one. So
+/// idle connections from a few sources harm only those sources. Even against many sources, a
+/// joining node has as long as they need to open [#CAPACITY] connections. Thread-safe.
 final class PendingConnections {
-    /// Each place costs a descriptor, a virtual thread and a buffer of a few KB.
+    /// Each connection costs a descriptor, a virtual thread and a buffer of a few KB.
     static final int CAPACITY = 256;
 
     /// Oldest first.
@@ -25,21 +24,21 @@ final class PendingConnections {
 
     /// Adds a connection.
     ///
-    /// @return the connection that lost its place, which the caller closes; null if there was room
+    /// @return the connection that was evicted, which the caller closes; null if there was room
     synchronized @Nullable Socket add(Socket socket, IpPrefix source) {
-        Socket oldest = sources.size() < CAPACITY ? null : oldestOfTheBusiest();
+        Socket oldest = sources.size() < CAPACITY ? null : oldestOfBusiestSource();
         sources.remove(oldest);
         sources.put(socket, source);
         return oldest;
     }
 
-    /// Removes a connection. Returns false if it had already lost its place.
+    /// Removes a connection. Returns false if it was already evicted.
     synchronized boolean remove(Socket socket) {
         return sources.remove(socket) != null;
     }
 
     @GuardedBy("this")
-    private @Nullable Socket oldestOfTheBusiest() {
+    private @Nullable Socket oldestOfBusiestSource() {
         Map<IpPrefix, Integer> counts = new HashMap<>();
         sources.values().forEach(source -> counts.merge(source, 1, Integer::sum));
         Integer most = Collections.max(counts.values());

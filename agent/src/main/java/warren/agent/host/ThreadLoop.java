@@ -34,7 +34,7 @@ final class ThreadLoop implements Loop {
 
     ThreadLoop(String name, TimerHandler timerHandler) {
         this.timerHandler = timerHandler;
-        this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::turn);
+        this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::runLoop);
     }
 
     @Override
@@ -95,7 +95,7 @@ final class ThreadLoop implements Loop {
             Thread.currentThread().interrupt();
             throw interrupted(e);
         } catch (TimeoutException e) {
-            throw new IOException(thread.getName() + " is busy for too long", e);
+            throw new IOException(thread.getName() + " did not respond in time", e);
         } catch (ExecutionException e) {
             throw cause(e);
         }
@@ -126,7 +126,7 @@ final class ThreadLoop implements Loop {
         };
     }
 
-    private void turn() {
+    private void runLoop() {
         while (!stopping) {
             try {
                 Task task = next();
@@ -172,7 +172,7 @@ final class ThreadLoop implements Loop {
     }
 
     private void runTimer() throws IOException {
-        // If the duty fails, it runs again after a pause, not at once.
+        // If the timer handler fails, it runs again after a pause, not at once.
         dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         dueNanos = timerHandler.run(System.nanoTime());
         lastFailure = "";

@@ -14,11 +14,11 @@ import warren.net.IpAddress;
 ///
 /// It is bound to the node address only, so it receives nothing from the underlay. Processes and
 /// containers on this host can send to it, but not from its port, so it drops their datagrams.
-/// Those of gossip also carry the pair's MAC.
+/// Gossip datagrams also carry a MAC under the key that the two nodes share.
 final class UdpGossipSocket implements GossipSocket {
     private static final Logger LOG = System.getLogger(UdpGossipSocket.class.getName());
 
-    /// The longest datagram of UDP. Gossip's are shorter, questions of agents may be padded.
+    /// The UDP maximum. Gossip datagrams are shorter, but diagnostic requests may be padded.
     private static final int MAX_DATAGRAM = 65535;
 
     private final DatagramChannel channel;

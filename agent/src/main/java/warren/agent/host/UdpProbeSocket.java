@@ -26,13 +26,13 @@ final class UdpProbeSocket implements ProbeSocket {
     private static final int MAX_PAYLOAD = 65_507;
 
     private final UdpPort port;
-    private final EventFd end;
+    private final EventFd closeEvent;
     private final SendBatch out = new SendBatch(Arena.ofAuto(), 1);
     private final MemorySegment outgoing = Arena.ofAuto().allocate(MAX_PAYLOAD);
 
-    private UdpProbeSocket(UdpPort port, EventFd end) {
+    private UdpProbeSocket(UdpPort port, EventFd closeEvent) {
         this.port = port;
-        this.end = end;
+        this.closeEvent = closeEvent;
     }
 
     static UdpProbeSocket open(Receiver receiver) throws IOException {
@@ -94,7 +94,7 @@ final class UdpProbeSocket implements ProbeSocket {
         try {
             PacketTooBig.report(socket, to.high(), to.low(), mtu);
         } catch (ErrnoException e) {
-            LOG.log(Level.DEBUG, "path not told reason={0}", e.getMessage());
+            LOG.log(Level.DEBUG, "cannot set the path MTU reason={0}", e.getMessage());
         }
     }
 
@@ -102,10 +102,10 @@ final class UdpProbeSocket implements ProbeSocket {
         try (Arena arena = Arena.ofConfined()) {
             ReceiveBatch in = new ReceiveBatch(arena, 1, MAX_PAYLOAD, 0);
             Poll poll = new Poll(arena, 3);
-            int ended = poll.add(end.fd(), Poll.READ);
+            int closed = poll.add(closeEvent.fd(), Poll.READ);
             int v4 = poll.add(port.v4().fd(), Poll.READ);
             port.v6().ifPresent(socket -> poll.add(socket.fd(), Poll.READ));
-            while (!poll.readable(ended)) {
+            while (!poll.readable(closed)) {
                 int _ = poll.await(-1);
                 UdpSocket ready = poll.readable(v4) ? port.v4() : port.v6().orElse(port.v4());
                 if (ready.receive(in) > 0 && in.sourcePort(0) > 0) { // 0 cannot be answered
@@ -113,7 +113,7 @@ final class UdpProbeSocket implements ProbeSocket {
                 }
             }
             port.close();
-            end.close();
+            closeEvent.close();
         } catch (ErrnoException e) {
             LOG.log(Level.WARNING, "path probes stopped reason={0}", e.getMessage());
         }
@@ -135,6 +135,6 @@ final class UdpProbeSocket implements ProbeSocket {
 
     @Override
     public void close() {
-        end.signal();
+        closeEvent.signal();
     }
 }

@@ -26,7 +26,7 @@ import warren.control.RefusedException;
 final class InvitationTable {
     private static final Logger LOG = System.getLogger(InvitationTable.class.getName());
 
-    /// Above this, the oldest entry that is no longer open makes room.
+    /// At this limit, the oldest entry that is no longer open is dropped.
     private static final int MAX_ENTRIES = 1000;
 
     /// How long an entry stays listed after its expiry.
@@ -36,7 +36,7 @@ final class InvitationTable {
     private final StateDirectory directory;
     private final NodeId issuer;
 
-    /// Expiry on the monotonic clock, which holds if the wall clock goes back.
+    /// Expiry on the monotonic clock, which still applies if the wall clock goes back.
     private final Map<InvitationId, Long> deadlines = new HashMap<>();
 
     private List<IssuedInvitation> entries = List.of();

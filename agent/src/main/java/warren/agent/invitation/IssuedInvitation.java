@@ -28,7 +28,7 @@ record IssuedInvitation(
         usedBy = List.copyOf(usedBy);
     }
 
-    /// Why a further node cannot use it; null if one can.
+    /// Why another node cannot use it; null if one can.
     @Nullable Denied denial() {
         return closed != Denied.REVOKED && usedBy.size() >= uses ? Denied.USED : closed;
     }

@@ -66,7 +66,7 @@ public final class Redeemer {
         return identity;
     }
 
-    /// Tries the issuer at each address. The token lists the one that answered first.
+    /// Tries the issuer at each address. The address that answered comes first in the token.
     ///
     /// @param hint further advice if none answers
     /// @param objection consulted before the invitation is used

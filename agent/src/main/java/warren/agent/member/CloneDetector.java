@@ -16,7 +16,7 @@ import warren.cluster.node.NodeRecord;
 final class CloneDetector {
     /// How long a clone is reported after it was last seen. While both machines run, each publishes
     /// a newer record than the other within seconds.
-    private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long RETENTION_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /// How many newer records of this node, signed by another agent, prove a clone.
     private static final int CLONE_AFTER = 3;
@@ -24,8 +24,8 @@ final class CloneDetector {
     /// Two such records suffice if this much time lies between them. The members agree on the
     /// records of this node's previous run within seconds, while a clone answers later, after it
     /// has heard our newer record. A third record would take a minute: a peer that lost its
-    /// WireGuard session to the other machine calls again only after 15 s.
-    private static final long CLONE_APART_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// WireGuard session to the other machine starts a new handshake only after 15 s.
+    private static final long CLONE_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Instances(long last, long before) {}
 
@@ -65,7 +65,7 @@ final class CloneDetector {
         }
         firstForeignNanos = foreignInstances == 0 ? nowNanos : firstForeignNanos;
         foreignInstances++;
-        boolean apart = nowNanos - firstForeignNanos >= CLONE_APART_NANOS;
+        boolean apart = nowNanos - firstForeignNanos >= CLONE_GAP_NANOS;
         if (foreignInstances >= CLONE_AFTER || (foreignInstances > 1 && apart)) {
             found.put(own.id(), nowNanos);
         }
@@ -78,7 +78,7 @@ final class CloneDetector {
     }
 
     Set<NodeId> present(long nowNanos) {
-        found.values().removeIf(seen -> nowNanos - seen > REMEMBERED_NANOS);
+        found.values().removeIf(seen -> nowNanos - seen > RETENTION_NANOS);
         return new HashSet<>(found.keySet());
     }
 }

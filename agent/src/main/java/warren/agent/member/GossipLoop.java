@@ -122,7 +122,7 @@ public final class GossipLoop implements KeyPublisher {
         networks.restore();
         names.restore();
         loop.start();
-        // The agent may have ended after saving secrets and before announcing them.
+        // The agent may have exited after saving secrets and before announcing them.
         publish(content -> content.withEpochs(keyring().tags()));
     }
 
@@ -182,7 +182,7 @@ public final class GossipLoop implements KeyPublisher {
                 ? List.of()
                 : List.of(
                         ProblemCode.GOSSIP_NOT_LISTENING.of(
-                                "gossip does not listen on the node address: " + error,
+                                "gossip cannot listen on the node address: " + error,
                                 "stop any program that uses its port"));
     }
 
@@ -190,7 +190,9 @@ public final class GossipLoop implements KeyPublisher {
     public List<Finding> problems() {
         List<Finding> found = new ArrayList<>();
         if (loop.isStalled(TIMEOUT)) {
-            found.add(ProblemCode.AGENT_STALLED.of("gossip does not answer", "restart the agent"));
+            found.add(
+                    ProblemCode.AGENT_STALLED.of(
+                            "the gossip loop is not responding", "restart the agent"));
         }
         List<String> omitted = records.omissions();
         if (!omitted.isEmpty()) {
@@ -286,7 +288,7 @@ public final class GossipLoop implements KeyPublisher {
                 TIMEOUT);
     }
 
-    /// Adds the nodes, secrets and evictions that a member sent in answer to our join.
+    /// Adds the nodes, secrets and evictions that a member sent in response to our join.
     public void welcomed(JoinStep.Joined joined) throws IOException {
         loop.run(
                 () -> {
@@ -340,7 +342,8 @@ public final class GossipLoop implements KeyPublisher {
                         throw new IOException("this node has left the cluster");
                     }
                     if (sequence - records.own().sequence() > MAX_SEQUENCE_LEAD) {
-                        throw new IOException("a member claims record #" + sequence + " of ours");
+                        throw new IOException(
+                                "a member claims to hold this node's record #" + sequence);
                     }
                     publishNow(content -> content, sequence);
                     return records.own();
@@ -354,11 +357,11 @@ public final class GossipLoop implements KeyPublisher {
         if (!socket.bind()) {
             next = Deadlines.earlier(next, nowNanos + OverlaySocket.REBIND_NANOS);
         }
-        viewNames();
+        refreshNames();
         names.saveIfDue(nowNanos);
         networks.saveIfChanged();
         if (records.isDue(nowNanos)) {
-            saveLate();
+            saveDeferred();
         }
         if (statusNanos - nowNanos <= 0) {
             publishStatus(nowNanos);
@@ -376,9 +379,9 @@ public final class GossipLoop implements KeyPublisher {
                         gossip.unreadable(nowNanos));
     }
 
-    /// If the disk is full, the node goes on; `status` reports the problem with the state
+    /// If the disk is full, the node keeps running; `status` reports the problem with the state
     /// directory.
-    private void saveLate() {
+    private void saveDeferred() {
         try {
             secrets.save();
             if (records.hasUnsavedRecords()) {
@@ -390,14 +393,14 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void onDatagram(IpAddress from, byte[] payload) {
-        if (payload.length <= Gossip.MAX_DATAGRAM) { // thousands may wait
+        if (payload.length <= Gossip.MAX_DATAGRAM) { // bounds memory: thousands may be queued
             loop.offer(
                     () -> {
                         heardNanos = host.nanoTime();
                         gossip.onDatagram(from, payload, host.nanoTime());
                         networks.refresh();
                         if (!names.isCurrent()) {
-                            viewNames();
+                            refreshNames();
                         }
                         reschedule();
                     });
@@ -417,12 +420,13 @@ public final class GossipLoop implements KeyPublisher {
         }
     }
 
-    private void viewNames() {
-        publishOutdated(); // address claims first: a name counts only if its node owns the address
+    private void refreshNames() {
+        publishViewIfOutdated(); // address claims first: a name counts only if its node owns the
+        // address
         names.refresh();
     }
 
-    private void publishOutdated() {
+    private void publishViewIfOutdated() {
         if (viewOutdated) {
             publishView();
         }
@@ -436,7 +440,7 @@ public final class GossipLoop implements KeyPublisher {
         loop.dueBy(records.dueNanos(gossip.nextDeadline()));
     }
 
-    /// Carries out what the gossip core asks for. Called on the loop.
+    /// Sends the gossip core's datagrams and handles its events. Called on the loop.
     private final class CoreOutbox implements Gossip.Outbox {
         @Override
         public void send(NodeId to, IpAddress toAddress, byte[] payload) {
@@ -461,8 +465,8 @@ public final class GossipLoop implements KeyPublisher {
                     changed();
                 }
                 case GossipEvent.NamesChanged _ -> {
-                    if (names.changed()) { // once for all of a datagram
-                        loop.offer(GossipLoop.this::viewNames);
+                    if (names.changed()) { // once per datagram
+                        loop.offer(GossipLoop.this::refreshNames);
                     }
                 }
                 case GossipEvent.Forgotten(NodeId id) -> {
@@ -505,7 +509,7 @@ public final class GossipLoop implements KeyPublisher {
             // it.
             if (!viewOutdated) {
                 viewOutdated = true;
-                loop.offer(GossipLoop.this::publishOutdated);
+                loop.offer(GossipLoop.this::publishViewIfOutdated);
             }
         }
     }

@@ -19,7 +19,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
 
-/// The newcomer's side of the join exchange. Immutable; blocks the calling thread.
+/// The joining node's side of the join exchange. Immutable; blocks the calling thread.
 ///
 /// @param objection consulted before a member admits this node; may refuse the overlay network
 public record JoinDialer(
@@ -76,7 +76,7 @@ public record JoinDialer(
                     }
                 }
             } catch (UnknownHostException _) {
-                reasons.add(seed + " (the name is not known)");
+                reasons.add(seed + " (unknown host)");
             }
         }
         throw new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null);
@@ -96,7 +96,7 @@ public record JoinDialer(
         final long sequence;
 
         StaleRecord(long sequence) {
-            super("outrun by #" + sequence);
+            super("the member holds this node's newer record #" + sequence);
             this.sequence = sequence;
         }
     }
@@ -140,7 +140,7 @@ public record JoinDialer(
                     case JoinStep.Failed(JoinFailure reason, String message, long sequence) ->
                             throw failure(reason, message, sequence);
                     case JoinStep.Install _, JoinStep.Done _ ->
-                            throw new IllegalStateException("an initiator installs nobody");
+                            throw new IllegalStateException("an initiator does not install peers");
                 }
             }
             byte[] read = connection.read();

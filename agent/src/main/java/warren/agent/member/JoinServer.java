@@ -37,11 +37,12 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
-/// This node's answers in join exchanges: who may join, and what newcomers are told. Thread-safe.
+/// The member's side of join exchanges: decides which nodes may join and what they receive.
+/// Thread-safe.
 public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Closeable {
     private static final Logger LOG = System.getLogger(JoinServer.class.getName());
 
-    /// An evicted node that is running calls some member at least every 15 seconds.
+    /// An evicted node that is running contacts some member at least every 15 seconds.
     private static final long EVICTED_RETENTION_NANOS = Duration.ofSeconds(30).toNanos();
 
     /// A new node would not know which addresses the missing ones own.
@@ -57,10 +58,10 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// Evicted nodes that proved their identity, and when.
     private final Map<NodeId, Long> evictedCallers = new ConcurrentHashMap<>();
 
-    /// The port for joins; null while it is not open.
+    /// The listener on the join port; null while it is not open.
     private @Nullable Closeable socket;
 
-    /// Why it is not.
+    /// Why the port could not be opened.
     private volatile @Nullable Finding listenProblem;
 
     /// @param exclusionReason returns why this node is no longer a member; null while it is one
@@ -79,8 +80,8 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         this.invitations = invitations;
     }
 
-    /// Opens the port for joins, where it is not open yet. A node runs without it: another program
-    /// may have taken it while the agent was away.
+    /// Opens the join port unless it is open. The node also runs without it: another program may
+    /// have taken it while the agent was stopped.
     public synchronized void open(int port) {
         if (socket != null) {
             return;
@@ -96,7 +97,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         }
     }
 
-    /// For good: whoever tries to open it later finds it open.
+    /// Closes the port permanently: a later [#open] does nothing.
     @Override
     public synchronized void close() throws IOException {
         Closeable last = socket;
@@ -134,8 +135,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                 seeds.stream().limit(JoinToken.MAX_SEEDS).toList());
     }
 
-    /// Refuses if this node is no longer a member: it would admit newcomers into a cluster of its
-    /// own.
+    /// Refuses if this node is no longer a member: it would admit nodes into a cluster of its own.
     @Override
     public JoinResponder responder() {
         if (exclusionReason.get() != null) {
@@ -177,7 +177,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                 source);
     }
 
-    /// That the port is shut, and one sentence for each evicted node that connected lately.
+    /// Reports a join port that cannot be opened, and each evicted node that connected recently.
     public List<Finding> problems() {
         long nowNanos = host.nanoTime();
         evictedCallers.values().removeIf(at -> nowNanos - at > EVICTED_RETENTION_NANOS);
@@ -204,9 +204,9 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
 
     @Override
     public ClusterDescriptor descriptor() {
-        ClusterDescriptor made = node.cluster();
+        ClusterDescriptor saved = node.cluster();
         int epoch = gossip.keyring().newest().number();
-        return new ClusterDescriptor(made.id(), made.name(), made.network(), epoch);
+        return new ClusterDescriptor(saved.id(), saved.name(), saved.network(), epoch);
     }
 
     @Override

@@ -7,8 +7,8 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 
-/// Receives what the members' loops report. Called on their threads. Must not block, except
-/// [#installed].
+/// Receives events from the gossip loop and the join server, on their threads. Must not block,
+/// except [#installed].
 public interface MemberListener {
     /// A record or a member's state changed. The view already contains the change.
     void membersChanged();
@@ -16,11 +16,11 @@ public interface MemberListener {
     /// The cluster holds a record of this node that another agent signed.
     void foreignRecord(long instance);
 
-    /// This node should have a join exchange on the underlay, with `target` or, if null, any seed.
+    /// This node should run a join exchange on the underlay, with `target` or, if null, any seed.
     void recoveryDue(@Nullable NodeRecord target);
 
-    /// This node lacks a secret that `holder` has, and should have a join exchange with it.
-    /// `holder` was just heard through the tunnel.
+    /// This node lacks a secret that `holder` has, and should run a join exchange with it. `holder`
+    /// was just heard through the tunnel.
     ///
     /// @param under the tag of a secret that both hold
     void secretDue(NodeRecord holder, int under);

@@ -47,7 +47,7 @@ public final class PendingPeerDialer {
         }
     }
 
-    /// One sentence for each missing peer.
+    /// One finding for each missing peer.
     public List<Finding> problems() {
         if (rejoiner.exclusionReason() != null) {
             return List.of();

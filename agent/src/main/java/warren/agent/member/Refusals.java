@@ -35,7 +35,7 @@ final class Refusals {
     static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /// How many members `status` names.
-    private static final int NAMED = 4;
+    private static final int MAX_NAMED = 4;
 
     private static final String REJOIN = "run `warren leave --force` and `warren join -` to rejoin";
 
@@ -79,7 +79,8 @@ final class Refusals {
         return epoch.rotation() != null && !epoch.rotation().evictions().isEmpty();
     }
 
-    /// Records a refusal that came with a seal, through the tunnel or with an epoch exchange.
+    /// Records an authenticated refusal: sealed, or received through the tunnel or with an epoch
+    /// exchange.
     void refusedBy(NodeId member) {
         unauthenticated.remove(member);
         authenticated.put(member, host.nanoTime());
@@ -115,7 +116,7 @@ final class Refusals {
             return denied;
         }
         for (Member member : gossip.view().listed()) {
-            if (lead(member.record()) >= Epochs.KEPT) {
+            if (epochLead(member.record()) >= Epochs.KEPT) {
                 return ProblemCode.SECRET_OUTDATED.of(
                         "this node missed too many secret rotations" + epochs(member.record()),
                         REJOIN);
@@ -125,19 +126,20 @@ final class Refusals {
     }
 
     /// The members with which this node has found no common secret, unless their host has rejoined.
-    private Set<NodeRecord> apart() {
-        Set<NodeRecord> apart = new HashSet<>(gossip.status().apart());
+    private Set<NodeRecord> mismatched() {
+        Set<NodeRecord> mismatched = new HashSet<>(gossip.status().apart());
         MembersView view = gossip.view();
         for (Member member : view.listed()) {
             NodeRecord record = member.record();
             boolean mismatch =
                     hasRefused(record)
-                            || (member.state() != MemberState.ALIVE && specific(record) != null);
+                            || (member.state() != MemberState.ALIVE
+                                    && specificProblem(record) != null);
             if (mismatch && new SharedAddresses(view, member).successor() == null) {
-                apart.add(record);
+                mismatched.add(record);
             }
         }
-        return apart;
+        return mismatched;
     }
 
     List<Finding> problems() {
@@ -148,11 +150,11 @@ final class Refusals {
         List<Finding> found = new ArrayList<>();
         List<NodeRecord> others = new ArrayList<>();
         for (NodeRecord record :
-                apart().stream().sorted(Comparator.comparing(NodeRecord::name)).toList()) {
-            Finding finding = specific(record);
+                mismatched().stream().sorted(Comparator.comparing(NodeRecord::name)).toList()) {
+            Finding finding = specificProblem(record);
             if (finding == null) {
                 others.add(record);
-            } else if (found.size() < NAMED) {
+            } else if (found.size() < MAX_NAMED) {
                 found.add(finding);
             }
         }
@@ -162,11 +164,11 @@ final class Refusals {
         return found;
     }
 
-    /// The problem with one member; null unless it is [#apart].
+    /// The problem with one member; null unless it is [#mismatched].
     @Nullable Finding explain(NodeId id) {
-        for (NodeRecord record : apart()) {
+        for (NodeRecord record : mismatched()) {
             if (record.id().equals(id)) {
-                Finding own = specific(record);
+                Finding own = specificProblem(record);
                 return own != null && exclusion() == null ? own : problems().getFirst();
             }
         }
@@ -174,14 +176,14 @@ final class Refusals {
     }
 
     /// Null unless the member's epoch is far from this node's, or its refusal is unauthenticated.
-    private @Nullable Finding specific(NodeRecord member) {
+    private @Nullable Finding specificProblem(NodeRecord member) {
         String name = member.name();
-        if (lead(member) >= Epochs.KEPT) {
+        if (epochLead(member) >= Epochs.KEPT) {
             return ProblemCode.SECRET_MISMATCH.of(
                     name + " is too many secret rotations ahead of this node" + epochs(member),
                     COMPARE);
         }
-        if (lead(member) <= -Epochs.KEPT
+        if (epochLead(member) <= -Epochs.KEPT
                 && Collections.disjoint(member.content().epochs(), gossip.keyring().tags())) {
             return ProblemCode.SECRET_MISMATCH.of(
                     name + " missed too many secret rotations" + epochs(member),
@@ -203,7 +205,7 @@ final class Refusals {
 
     private static Finding incompatible(List<NodeRecord> members) {
         return ProblemCode.SECRET_MISMATCH.of(
-                NameList.of(members.stream().map(NodeRecord::name).toList(), NAMED)
+                NameList.of(members.stream().map(NodeRecord::name).toList(), MAX_NAMED)
                         + " and this node have incompatible cluster secrets",
                 "decide which side to keep; on the nodes of the other side, " + REJOIN);
     }
@@ -214,14 +216,15 @@ final class Refusals {
     }
 
     /// How many rotations the member is ahead of this node; 0 if it has reported no epoch.
-    private long lead(NodeRecord member) {
+    private long epochLead(NodeRecord member) {
         Integer epoch = gossip.peerEpochs().of(member.id());
         return epoch == null ? 0 : (long) epoch - gossip.keyring().newest().number();
     }
 
     private String epochs(NodeRecord member) {
         int own = gossip.keyring().newest().number();
-        return " (epoch " + own + " here, " + (own + lead(member)) + " on " + member.name() + ")";
+        long theirs = own + epochLead(member);
+        return " (epoch " + own + " here, " + theirs + " on " + member.name() + ")";
     }
 
     private boolean isAlone() {

@@ -33,19 +33,19 @@ import warren.net.IpAddress;
 public final class Rejoiner {
     private static final Logger LOG = System.getLogger(Rejoiner.class.getName());
 
-    /// How many addresses one attempt tries; each takes 3 s if nothing answers. Attempts repeat for
-    /// ever, with other addresses.
-    private static final int ADDRESSES = 8;
+    /// How many addresses one attempt tries; each takes 3 s if nothing answers. Attempts repeat
+    /// indefinitely, with other addresses.
+    private static final int MAX_ADDRESSES = 8;
 
-    private static final int FETCHES = 16;
+    private static final int MAX_FETCHES = 16;
 
-    /// How long a member that refused its secret is not asked again.
-    private static final long ASK_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /// How long a member that refused to send its secret is not asked again.
+    private static final long FETCH_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /// How many members are tried as the owner of one address. Private addresses can repeat.
-    private static final int OWNERS = 3;
+    private static final int MAX_OWNERS = 3;
 
-    /// Receives a member's answer.
+    /// Receives the response of the member that accepted this node.
     public interface WelcomeHandler {
         void welcome(JoinDialer.Welcome welcome) throws IOException;
     }
@@ -56,7 +56,7 @@ public final class Rejoiner {
     private final WelcomeHandler handler;
     private final AtomicBoolean recovering = new AtomicBoolean();
 
-    /// The members that are being asked for their secret: each once, and at most [#FETCHES].
+    /// The members that are being asked for their secret: each once, and at most [#MAX_FETCHES].
     /// Several at a time, so that one that does not answer does not block the others.
     private final Set<NodeId> fetching = ConcurrentHashMap.newKeySet();
 
@@ -72,8 +72,8 @@ public final class Rejoiner {
 
     /// Why this node is no longer a member, and what to do; null while it is one.
     public @Nullable String exclusionReason() {
-        Finding out = refusals.exclusion();
-        return out == null ? null : out.line();
+        Finding exclusion = refusals.exclusion();
+        return exclusion == null ? null : exclusion.line();
     }
 
     /// Refuses what only a member may do. An evicted node must not rotate the secret, for example.
@@ -106,10 +106,10 @@ public final class Rejoiner {
     ///
     /// @param under the tag of a secret that both hold
     public void fetchSecret(NodeRecord holder, int under) {
-        if (refusals.isRefusedWithin(ASK_AGAIN_NANOS, holder.id())) {
+        if (refusals.isRefusedWithin(FETCH_RETRY_NANOS, holder.id())) {
             return;
         }
-        if (fetching.size() < FETCHES && fetching.add(holder.id())) {
+        if (fetching.size() < MAX_FETCHES && fetching.add(holder.id())) {
             start("secret", () -> askForSecret(holder, under), () -> fetching.remove(holder.id()));
         }
     }
@@ -152,7 +152,7 @@ public final class Rejoiner {
         void run() throws IOException;
     }
 
-    /// Runs an exchange on its own thread, since resolving names may block for long.
+    /// Runs an exchange on its own thread, since resolving names may block for a long time.
     private void start(String name, Exchange exchange, Runnable end) {
         host.start(
                 name,
@@ -174,7 +174,7 @@ public final class Rejoiner {
             return;
         }
         Collections.shuffle(seeds, host.random());
-        List<HostPort> some = seeds.subList(0, Math.min(ADDRESSES, seeds.size()));
+        List<HostPort> some = seeds.subList(0, Math.min(MAX_ADDRESSES, seeds.size()));
         joinAt(some, target == null ? null : target.id());
     }
 
@@ -237,7 +237,7 @@ public final class Rejoiner {
                 gossip.peerEpochs().members().stream()
                         .filter(it -> it.id().equals(expected) || addresses(it).contains(address))
                         .sorted(Comparator.comparing(it -> !it.id().equals(expected)))
-                        .limit(OWNERS)
+                        .limit(MAX_OWNERS)
                         .toList();
         int own = gossip.keyring().newest().number();
         for (NodeRecord owner : owners) {

@@ -83,7 +83,8 @@ public final class SecretReplica {
             save();
         } catch (IOException e) {
             throw new IOException(
-                    "takes effect as soon as it can be saved; do not repeat it: " + e.getMessage(),
+                    "the change takes effect as soon as it can be saved; do not repeat it: "
+                            + e.getMessage(),
                     e);
         } finally {
             loop.dueBy(gossip.nextDeadline());

@@ -37,31 +37,32 @@ final class SecretConversion {
                         .filter(eviction -> !eviction.evicted().equals(self.id()))
                         .limit(Rotation.MAX_EVICTED)
                         .toList();
-        List<ClusterSecret> line = consecutive(secrets);
+        List<ClusterSecret> chain = consecutive(secrets);
         List<Epoch> epochs = new ArrayList<>();
-        for (int i = 0; i + 1 < line.size(); i++) {
+        for (int i = 0; i + 1 < chain.size(); i++) {
             List<Eviction> carried = i == 0 ? latest : List.of();
-            Rotation rotation = Rotation.sign(line.get(i), line.get(i + 1), carried, self, cluster);
-            epochs.add(new Epoch(line.get(i), rotation));
+            Rotation rotation =
+                    Rotation.sign(chain.get(i), chain.get(i + 1), carried, self, cluster);
+            epochs.add(new Epoch(chain.get(i), rotation));
         }
-        epochs.add(new Epoch(line.getLast(), null));
+        epochs.add(new Epoch(chain.getLast(), null));
         return new StateFiles.SecretsFile(cluster, epochs, evictions);
     }
 
     /// Format 1 allowed gaps and repeats in the numbers. This keeps one secret per number, as far
     /// back as a node does today, and fills gaps.
     private static List<ClusterSecret> consecutive(List<ClusterSecret> secrets) {
-        List<ClusterSecret> line = new ArrayList<>(List.of(secrets.getFirst()));
+        List<ClusterSecret> chain = new ArrayList<>(List.of(secrets.getFirst()));
         for (ClusterSecret older : secrets) {
-            if (older.number() < line.getLast().number()
-                    && line.getFirst().number() - older.number() < Epochs.KEPT) {
-                while (line.getLast().number() - 1 > older.number()) {
-                    line.add(fillerBefore(line.getLast()));
+            if (older.number() < chain.getLast().number()
+                    && chain.getFirst().number() - older.number() < Epochs.KEPT) {
+                while (chain.getLast().number() - 1 > older.number()) {
+                    chain.add(fillerBefore(chain.getLast()));
                 }
-                line.add(older);
+                chain.add(older);
             }
         }
-        return line;
+        return chain;
     }
 
     /// Only holders of the newer secret can compute it, and they all get the same.

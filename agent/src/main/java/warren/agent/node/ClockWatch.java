@@ -16,7 +16,7 @@ import warren.control.Finding;
 /// of a start whose record other nodes hold, as after a restored backup.
 ///
 /// WireGuard refuses a handshake whose timestamp is not above the last one under the same key. So
-/// the node takes a new key, which its peers learn from its record. Thread-safe.
+/// the node generates a new key, which its peers learn from its record. Thread-safe.
 final class ClockWatch {
     private static final Logger LOG = System.getLogger(ClockWatch.class.getName());
 
@@ -26,7 +26,7 @@ final class ClockWatch {
 
     private final Host host;
     private final Runnable rotateKey;
-    private final AtomicBoolean renewed = new AtomicBoolean();
+    private final AtomicBoolean rotated = new AtomicBoolean();
     private volatile long latestSeconds;
 
     ClockWatch(Host host, Runnable rotateKey) {
@@ -39,7 +39,7 @@ final class ClockWatch {
     void earlierStart(long instance) {
         long epochSeconds = Instance.startedAt(instance);
         latestSeconds = Math.max(latestSeconds, epochSeconds);
-        if (isBehind(host, latestSeconds) && renewed.compareAndSet(false, true)) {
+        if (isBehind(host, latestSeconds) && rotated.compareAndSet(false, true)) {
             LOG.log(
                     Level.WARNING,
                     "clock is behind an earlier start of this node, generating a new key"
@@ -53,7 +53,7 @@ final class ClockWatch {
         return epochSeconds - host.instant().getEpochSecond() > TOLERATED_SECONDS;
     }
 
-    /// One sentence for the user while the clock is behind, else null.
+    /// A finding while the clock is behind, else null.
     @Nullable Finding problem() {
         long latest = latestSeconds;
         long behind = latest - host.instant().getEpochSecond();
@@ -62,11 +62,11 @@ final class ClockWatch {
         }
         return ProblemCode.CLOCK_BEHIND.of(
                 "this machine's clock is %s behind this node's previous start at %s"
-                        .formatted(length(behind), Instant.ofEpochSecond(latest)),
+                        .formatted(formatDuration(behind), Instant.ofEpochSecond(latest)),
                 "set the clock. Peers reject handshakes with old timestamps, so the node generated a new WireGuard key");
     }
 
-    private static String length(long seconds) {
+    private static String formatDuration(long seconds) {
         Duration time = Duration.ofSeconds(seconds);
         return time.toHours() < 48
                 ? "%d:%02d h".formatted(time.toHours(), time.toMinutesPart())

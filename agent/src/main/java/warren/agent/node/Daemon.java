@@ -40,14 +40,14 @@ import warren.control.Status;
 
 /// The daemon behind the API. It is idle until told to init or join, and then runs the node, also
 /// after a restart. If the node on disk cannot run, it reports why and keeps trying. Methods may be
-/// called on any thread; `lock` guards the change into a node and back.
+/// called on any thread; `lock` guards creating and removing the node.
 public final class Daemon implements AgentApi, AutoCloseable {
     private static final Logger LOG = System.getLogger(Daemon.class.getName());
 
-    /// How often the keeper checks the state directory, and retries a node that cannot run.
+    /// How often the `state` loop checks the state directory, and retries a node that cannot run.
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
-    /// The answer to `leave` if the node's state could not be read.
+    /// The response to `leave` if the node's state could not be read.
     private static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
     private final Host host;
@@ -113,10 +113,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
         if (node == null) {
             tryToResume();
         } else {
-            noteState(files.directory().repair());
+            setStateProblem(files.directory().repair());
 
             if (stateProblem == null) {
-                node.catchUp();
+                node.publishStartRecord();
             }
             node.components().invitations.poll();
             node.components().joinServer.open(config.joinPort());
@@ -133,7 +133,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         joined = node;
     }
 
-    private void noteState(@Nullable Finding problem) {
+    private void setStateProblem(@Nullable Finding problem) {
         if (problem != null && !problem.equals(stateProblem)) {
             LOG.log(Level.WARNING, "{0}", problem.line());
         }
@@ -150,10 +150,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 resume();
                 startProblem = null;
                 if (joined != null) {
-                    noteState(files.directory().repair());
+                    setStateProblem(files.directory().repair());
                 } else if (!stateLoop.isRunning() || stateProblem != null) {
                     // Inspects the host only at startup, and later only while leftovers remain.
-                    noteState(resources.remains());
+                    setStateProblem(resources.leftovers());
                 }
             }
         } catch (IOException e) {
@@ -299,7 +299,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         Membership membership = node.membership();
         LOG.log(
                 Level.INFO,
-                "node made name={0} id={1} cluster={2}",
+                "node created name={0} id={1} cluster={2}",
                 membership.name(),
                 membership.id(),
                 membership.cluster());
@@ -311,7 +311,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return running().api();
     }
 
-    /// @throws RefusedException if this machine is no node, or its node cannot run
+    /// @throws RefusedException if this machine is not a node, or its node cannot run
     JoinedNode running() throws RefusedException {
         JoinedNode node = joined;
         Finding reason = startProblem != null ? startProblem : stateProblem;
@@ -333,7 +333,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     /// Deletes the membership on disk before it cleans up the kernel. If the agent stops in
-    /// between, it starts without a node, and what is left in the kernel goes with the tunnel.
+    /// between, it starts without a node, and what is left in the kernel disappears with the
+    /// tunnel.
     @Override
     public Membership leave(LeaveRequest request) throws IOException {
         if (!requestLock.tryLock()) {

@@ -27,8 +27,8 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.route.Link;
 
-/// What a node takes up on its machine: ports, links, rules and files. Sees to it that they
-/// are free before there is a node, and again after it. Stateless.
+/// The resources that a node uses on its machine: ports, links, rules and files. Checks that they
+/// are free before a node is created, and releases them when it is removed. Stateless.
 final class HostResources {
     private final Host host;
     private final AgentConfig config;
@@ -44,20 +44,20 @@ final class HostResources {
 
     /// A description of what is left of a node although its records are missing; null if nothing
     /// is.
-    @Nullable Finding remains() throws IOException {
+    @Nullable Finding leftovers() throws IOException {
         if (files.hasRemains()) {
             return StateProblems.recordsMissing(files.directory());
         }
-        return tunnelRuns()
+        return isTunnelRunning()
                 ? ProblemCode.STATE_MISSING.of(
-                        "the tunnel of a node runs, but its state is missing in "
+                        "a node's tunnel is running, but its state is missing in "
                                 + config.stateDirectory(),
                         "restore it and the agent resumes automatically; without a backup, remove"
                                 + " what is left with `warren leave --force`")
                 : null;
     }
 
-    private boolean tunnelRuns() throws IOException {
+    private boolean isTunnelRunning() throws IOException {
         try (Kernel kernel = host.openKernel()) {
             Link link = kernel.snapshot().link(config.interfaceName());
             return link != null && Snapshot.isOurs(link);
@@ -114,7 +114,7 @@ final class HostResources {
         }
     }
 
-    /// Refuses what would keep a node from running here, before anything is created.
+    /// Checks that a node can run here, before anything is created.
     void requireFree(Snapshot snapshot) throws IOException {
         host.refuseTakenJoinPort(config.joinPort());
         refuseTakenTunnelPort(snapshot);

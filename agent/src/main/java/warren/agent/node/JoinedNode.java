@@ -22,14 +22,13 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 
-/// A running node that belongs to a cluster: starts its components and stops them, and takes leave
-/// of
-/// the others. Thread-safe.
+/// A running node that belongs to a cluster: starts and stops its components, and leaves the
+/// cluster. Thread-safe.
 final class JoinedNode implements AutoCloseable {
     private static final Logger LOG = System.getLogger(JoinedNode.class.getName());
 
-    /// How long a node that leaves goes on gossiping. It announces that it leaves five times a
-    /// second, to three other nodes each time.
+    /// How long a leaving node keeps gossiping. It announces the leave five times a second, to
+    /// three other nodes each time.
     private static final long LEAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// Several gossip probes, each of which a reachable peer answers.
@@ -45,7 +44,7 @@ final class JoinedNode implements AutoCloseable {
         this.instance = instance;
     }
 
-    /// What the API asks of this node.
+    /// Handles the API's requests to this node.
     NodeApiHandler api() {
         return components.api;
     }
@@ -91,12 +90,12 @@ final class JoinedNode implements AutoCloseable {
         components.diagnostics.start();
         try {
             components.docker.start();
-        } catch (IOException e) { // the node runs all the same
+        } catch (IOException e) { // the node runs without it
             LOG.log(Level.WARNING, "cannot start the Docker plugin reason={0}", e.getMessage());
         }
     }
 
-    /// A damaged file is found here: nothing stays open then.
+    /// Fails if a state file is damaged, and then leaves nothing open.
     private static NodeComponents create(
             Host host, AgentConfig config, SavedNode node, NodeFiles files) throws IOException {
         Kernel kernel = host.openKernel();
@@ -113,8 +112,8 @@ final class JoinedNode implements AutoCloseable {
         }
     }
 
-    /// Stops everything except the tunnel, the routes and the containers: the last part here first,
-    /// and each although others fail.
+    /// Stops everything except the tunnel, the routes and the containers. The components stop in
+    /// the reverse order of this list, each even if another fails.
     @Override
     public void close() throws IOException {
         try (components.kernel;
@@ -128,12 +127,12 @@ final class JoinedNode implements AutoCloseable {
                 components.joinServer;
                 components.diagnostics;
                 components.docker) {
-            LOG.log(Level.DEBUG, "node stops");
+            LOG.log(Level.DEBUG, "stopping the node");
         }
     }
 
     /// Publishes the record of this start, unless that has been done.
-    void catchUp() {
+    void publishStartRecord() {
         if (components.gossip.view().own().content().instance() != instance) {
             int port = components.config.joinPort();
             components.gossip.publish(
@@ -153,8 +152,8 @@ final class JoinedNode implements AutoCloseable {
         components.gossip.listen();
     }
 
-    /// Adds what the member said that admitted this node, and gives the tunnel time to reach it. If
-    /// it does not come up, `status` reports that as soon as the join is over.
+    /// Applies the response of the member that admitted this node, and gives the tunnel time to
+    /// reach it. If it does not come up, `status` reports that as soon as the join is over.
     void welcome(JoinDialer.Welcome welcome) throws IOException {
         components.welcome(welcome);
         try {
@@ -178,7 +177,7 @@ final class JoinedNode implements AutoCloseable {
                                     + " manually, or leave with --force"));
         }
         Finding unsavable = attached.isEmpty() ? null : components.files.directory().repair();
-        if (unsavable != null) { // else it would fail with some of them detached
+        if (unsavable != null) { // or it would fail with only some of them detached
             throw new RefusedException(new Problem(unsavable.line(), null));
         }
         components.docker.leave(force);

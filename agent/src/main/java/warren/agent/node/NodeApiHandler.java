@@ -55,7 +55,7 @@ import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 import warren.net.IpPrefix;
 
-/// Answers what the API asks of a node. Thread-safe.
+/// Handles the API's requests to a running node. Thread-safe.
 record NodeApiHandler(
         LiveMap map,
         GossipLoop gossip,
@@ -179,7 +179,7 @@ record NodeApiHandler(
                             new Problem(
                                     name + " is alive, and only dead nodes can be forgotten",
                                     "run `warren leave` on that node, or `warren evict` on this one");
-                    case LEFT -> new Problem(name + " has left already", null);
+                    case LEFT -> new Problem(name + " has already left", null);
                     case SUSPECT, DEAD, FORGOTTEN ->
                             new Problem(
                                     name + " does not answer, but is not known to be dead yet",

@@ -311,7 +311,7 @@ final class NodeComponents {
         reconciler.wake();
     }
 
-    /// Adds what the join exchange returned, before the first pass of the reconciler.
+    /// Applies the result of a join exchange, before the first pass of the reconciler.
     void welcome(JoinDialer.Welcome welcome) throws IOException {
         if (!isInTunnel(welcome.responder())) {
             paths.joinedAt(welcome.joined().responder().id(), welcome.responder());
@@ -341,8 +341,8 @@ final class NodeComponents {
             rejoiner.fetchSecret(holder, under);
         }
 
-        /// Where the newcomer came from is no endpoint to try: if a NAT is there, what comes
-        /// unasked may cost it its port.
+        /// The joining node's source address is not tried as an endpoint: behind a NAT, unsolicited
+        /// packets may cost the node its port mapping.
         @Override
         public void installed(NodeId joiner, IpAddress source) throws IOException {
             if (!isInTunnel(source)) { // inside the tunnel it is a peer already

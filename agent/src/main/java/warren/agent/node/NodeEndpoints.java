@@ -88,7 +88,7 @@ record NodeEndpoints(
         if (endpoint.isLiteral() && HostNetwork.isLocal(endpoint.address().toInetAddress())) {
             throw new RefusedException(
                     new Problem(
-                            "no other machine reaches this node at " + endpoint.host(),
+                            "other machines cannot reach this node at " + endpoint.host(),
                             "use an underlay address, or omit --endpoint"));
         }
     }

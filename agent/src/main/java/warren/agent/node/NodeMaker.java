@@ -79,8 +79,8 @@ final class NodeMaker {
     record Attempt(ClusterId cluster, Keys keys) {}
 
     /// The last attempt to join, if no member's answer arrived. A member may have admitted this
-    /// machine all the same. So the next attempt uses the same keys; otherwise the first identity
-    /// would stay in the cluster as a node that never answers.
+    /// machine anyway. So the next attempt uses the same keys; otherwise the first identity would
+    /// stay in the cluster as a node that never answers.
     @Nullable Attempt unansweredAttempt() {
         return attempt;
     }
@@ -195,7 +195,7 @@ final class NodeMaker {
         return keys;
     }
 
-    /// Waits for as long as the tunnel is starting, however slow the machine is.
+    /// Waits as long as the tunnel is starting, however slow the machine is.
     private void startTunnel() throws IOException {
         Tunnel tunnel = host.tunnel();
         while (true) {

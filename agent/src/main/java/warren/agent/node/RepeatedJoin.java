@@ -103,7 +103,7 @@ record RepeatedJoin(
         if (request.name() != null && !request.name().equals(saved.name())) {
             throw refused(
                     "as " + saved.name() + ", and a node cannot be renamed",
-                    "omit --name; another name takes `warren leave` and a new join");
+                    "omit --name; another name requires `warren leave` and a new join");
         }
         List<HostPort> endpoints = NodeEndpoints.parse(request.endpoints(), tunnelPort);
         if (!endpoints.isEmpty() && !Set.copyOf(endpoints).equals(Set.copyOf(saved.endpoints()))) {
@@ -152,7 +152,7 @@ record RepeatedJoin(
         return new Problem("cannot reconnect: " + e.getMessage(), hint, e.reason() == null);
     }
 
-    /// No record may advertise an address given with `--via`, so recovery needs it after a restart.
+    /// An address given with `--via` may be in no record, so recovery needs it after a restart.
     private void saveSeeds(List<HostPort> seeds) throws IOException {
         NodeSettings old = settings.current();
         List<HostPort> merged = JoinSeeds.merge(seeds, old.seeds());

@@ -20,15 +20,15 @@ final class TunnelName {
     /// Returns the name that was chosen before for the same setting, even if the configured name is
     /// free by now: another name would mean another tunnel, and the loss of all sessions.
     ///
-    /// @param set the name in the configuration
-    static String choose(String set, NodeFiles files, Snapshot snapshot) throws IOException {
-        String before = files.interfaceFor(set);
-        String name = before == null ? set : before;
+    /// @param configured the name in the configuration
+    static String choose(String configured, NodeFiles files, Snapshot snapshot) throws IOException {
+        String before = files.interfaceFor(configured);
+        String name = before == null ? configured : before;
         while (isTaken(snapshot.link(name))) {
             name = next(name);
         }
-        if (!name.equals(set)) {
-            LOG.log(Level.INFO, "interface chosen name={0} set={1}", name, set);
+        if (!name.equals(configured)) {
+            LOG.log(Level.INFO, "interface chosen name={0} configured={1}", name, configured);
         }
         return name;
     }

@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Ensures that only one agent runs on a node. The kernel releases the lock when the process ends,
-/// however it ends.
+/// Ensures that only one agent runs on a node. The kernel releases the lock when the process exits,
+/// even after a crash.
 public final class AgentLock implements AutoCloseable {
     private final Path file;
     private FileChannel channel; // guarded by this

@@ -58,16 +58,18 @@ import warren.net.PublicKey;
 /// | `containers.json` | the attached containers                     | reconcile loop          |
 /// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
-/// | `docker`          | empty; exists where Docker is served        | `docker enable`         |
-/// | `cni`             | empty; exists where CNI is enabled          | `cni enable`            |
+/// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
+/// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
 /// | `allow-overlap`   | empty; exists after `--allow-overlap`       | init, join              |
 /// | `invitations`     | issued invitations and their uses           | invite, redemption      |
 /// | `pending-join`    | the identity that redeemed an invitation    | join                    |
 /// | `pending-peers`   | members not met since the migration         | migration, gossip loop  |
 /// | `flat-overlay`    | the cluster's ID, if its overlay is flat    | migration, join         |
+/// | `handshake-HASH`  | a bound on one key's handshake timestamps   | userspace tunnel        |
 /// | `format-1/`       | the files as they were before the migration | migration               |
 ///
-/// Declare each file's name here: `LostStateTest` damages every file that this class names.
+/// Declare the name of each file that the agent writes as a constant here: `LostStateTest` damages
+/// every such file.
 public final class NodeFiles {
     public static final String BACKUP = "format-1";
 
@@ -424,8 +426,8 @@ public final class NodeFiles {
         mark(ALLOW_OVERLAP, allowed);
     }
 
-    private void mark(String name, boolean there) throws IOException {
-        if (there) {
+    private void mark(String name, boolean present) throws IOException {
+        if (present) {
             directory.write(name, new byte[0]);
         } else {
             directory.delete(name);

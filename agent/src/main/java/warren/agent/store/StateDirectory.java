@@ -28,8 +28,7 @@ import warren.control.Finding;
 /// write the same file: each file has one owner.
 ///
 /// It also keeps each file's content in memory, and restores removed or truncated files
-/// ([#repair]).
-/// They hold the node's identity, which would otherwise be lost at the next restart.
+/// ([#repair]). They hold the node's identity, which would otherwise be lost at the next restart.
 public final class StateDirectory {
     private static final Logger LOG = System.getLogger(StateDirectory.class.getName());
 
@@ -42,7 +41,7 @@ public final class StateDirectory {
     private static final long FILE_LIMIT = 64L << 20;
 
     /// With less free space than this, the disk counts as full until a test file could be written.
-    private static final long SPACE = 1L << 20;
+    private static final long MIN_FREE_BYTES = 1L << 20;
 
     private static final String PROBE = "probe";
     private static final int PROBE_BYTES = 16 << 10;
@@ -50,7 +49,7 @@ public final class StateDirectory {
     private final Path directory;
 
     /// The content of the files, as last read or written. Guarded by `this`.
-    private final Map<String, byte[]> kept = new HashMap<>();
+    private final Map<String, byte[]> cache = new HashMap<>();
 
     /// The directories that hold a copy of a file, by its name. Guarded by `this`.
     private final Map<String, StateDirectory> mirrors = new HashMap<>();
@@ -76,13 +75,13 @@ public final class StateDirectory {
         Path file = path(name);
         try {
             if (Files.isDirectory(directory)) {
-                closeToOthers();
+                restrictPermissions();
             }
             if (Files.size(file) > FILE_LIMIT) {
-                throw new IOException(file + ": larger than any state file of Warren");
+                throw new IOException(file + ": larger than any state file that Warren writes");
             }
             byte[] content = Files.readAllBytes(file);
-            keep(name, content);
+            cache(name, content);
             return content;
         } catch (NoSuchFileException _) {
             return null;
@@ -94,7 +93,7 @@ public final class StateDirectory {
     public synchronized void write(String name, byte[] content) throws IOException {
         try {
             replace(name, content);
-            keep(name, content);
+            cache(name, content);
             updateMirror(name, content);
             failing = false;
         } catch (IOException e) {
@@ -112,7 +111,7 @@ public final class StateDirectory {
         updateMirror(name, content);
     }
 
-    /// A failure stops nothing, but must not leave an outdated copy.
+    /// A failure is not fatal, but must not leave an outdated copy.
     private void updateMirror(String name, byte[] content) {
         StateDirectory mirror = mirrors.get(name);
         if (mirror == null) {
@@ -152,7 +151,7 @@ public final class StateDirectory {
     }
 
     public synchronized void delete(String name) throws IOException {
-        drop(name);
+        uncache(name);
         if (Files.deleteIfExists(path(name))) {
             forceDirectory();
         }
@@ -184,10 +183,10 @@ public final class StateDirectory {
 
     /// Restores files that were removed or truncated, and checks that files can be written.
     ///
-    /// @return what is wrong and what to do; null if all is well
+    /// @return what is wrong and what to do; null if there is no problem
     public synchronized @Nullable Finding repair() {
         try {
-            for (Map.Entry<String, byte[]> file : kept.entrySet()) {
+            for (Map.Entry<String, byte[]> file : cache.entrySet()) {
                 if (isLost(path(file.getKey()), file.getValue())) {
                     replace(file.getKey(), file.getValue());
                     LOG.log(Level.WARNING, "restored state file {0}", path(file.getKey()));
@@ -224,20 +223,20 @@ public final class StateDirectory {
         return truncated;
     }
 
-    /// Wipes the contents kept in memory, so that [#repair] restores nothing. Call it before files
-    /// may be replaced from outside.
+    /// Wipes the cached contents, so that [#repair] restores nothing. Call it before files may be
+    /// replaced from outside.
     public synchronized void clearCache() {
-        kept.values().forEach(content -> Arrays.fill(content, (byte) 0));
-        kept.clear();
+        cache.values().forEach(content -> Arrays.fill(content, (byte) 0));
+        cache.clear();
     }
 
-    private void keep(String name, byte[] content) {
-        drop(name);
-        kept.put(name, content.clone());
+    private void cache(String name, byte[] content) {
+        uncache(name);
+        cache.put(name, content.clone());
     }
 
-    private void drop(String name) {
-        byte[] last = kept.remove(name);
+    private void uncache(String name) {
+        byte[] last = cache.remove(name);
         if (last != null) {
             Arrays.fill(last, (byte) 0); // it may hold a key
         }
@@ -245,7 +244,7 @@ public final class StateDirectory {
 
     private boolean looksWritable() throws IOException {
         return Files.isWritable(directory)
-                && Files.getFileStore(directory).getUnallocatedSpace() >= SPACE;
+                && Files.getFileStore(directory).getUnallocatedSpace() >= MIN_FREE_BYTES;
     }
 
     private static String reason(IOException e) {
@@ -258,7 +257,7 @@ public final class StateDirectory {
 
     private void replace(String name, byte[] content) throws IOException {
         if (Files.isDirectory(directory)) {
-            closeToOthers();
+            restrictPermissions();
         } else {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(DIRECTORY_MODE));
@@ -279,7 +278,7 @@ public final class StateDirectory {
         forceDirectory();
     }
 
-    private void closeToOthers() throws IOException {
+    private void restrictPermissions() throws IOException {
         if (!Files.getPosixFilePermissions(directory).equals(DIRECTORY_MODE)) {
             Files.setPosixFilePermissions(directory, DIRECTORY_MODE);
         }

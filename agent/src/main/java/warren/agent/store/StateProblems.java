@@ -28,7 +28,8 @@ public final class StateProblems {
         return ProblemCode.STATE_DAMAGED.of("cannot use " + file + ": " + what, remedy);
     }
 
-    /// The record has the name. It does not tell configured endpoints from detected ones.
+    /// The default settings take only the name from the record. It does not distinguish configured
+    /// endpoints from detected ones.
     static Finding settings(Path file, @Nullable String what, NodeRecord own) {
         byte[] defaults = new NodeSettings(own.name(), List.of(), List.of(), List.of()).json();
         return damaged(
