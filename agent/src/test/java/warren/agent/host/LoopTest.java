@@ -38,7 +38,7 @@ class LoopTest {
     }
 
     @Test
-    void workRunsOnTheLoopAndItsResultComesBack() throws IOException {
+    void callRunsOnTheLoopAndReturnsTheResult() throws IOException {
         start(now -> now + LONG_NANOS);
         assertEquals("loop-under-test", loop.call(() -> Thread.currentThread().getName(), TIMEOUT));
     }
@@ -52,7 +52,7 @@ class LoopTest {
     }
 
     @Test
-    void aFailureReachesTheCallerAndTheLoopGoesOn() throws IOException {
+    void failureReachesTheCallerAndTheLoopContinues() throws IOException {
         start(now -> now + LONG_NANOS);
         IOException e =
                 assertThrows(
@@ -76,7 +76,7 @@ class LoopTest {
     }
 
     @Test
-    void theDutyRunsWhenItIsDueAndWhenWoken() throws InterruptedException {
+    void timerRunsWhenDueAndWhenWoken() throws InterruptedException {
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch second = new CountDownLatch(2);
         start(
@@ -91,7 +91,7 @@ class LoopTest {
     }
 
     @Test
-    void aDutyThatFailsIsTriedAgain() throws InterruptedException {
+    void failedTimerIsRetried() throws InterruptedException {
         AtomicInteger runs = new AtomicInteger();
         CountDownLatch again = new CountDownLatch(1);
         start(

@@ -21,7 +21,7 @@ public final class MemoryFilter implements PacketFilter {
     /// Whether the running agent has set the rules.
     private boolean certain;
 
-    /// Why it refuses rules; null if it takes them.
+    /// The error with which it rejects rules; null if it accepts them.
     private @Nullable String refusal;
 
     private Set<NftFeature> missing = Set.of();
@@ -35,21 +35,21 @@ public final class MemoryFilter implements PacketFilter {
         missing = Set.of(features);
     }
 
-    /// Has it refuse all rules from now on, or take them again.
+    /// Makes it reject all rules from now on, or accept them again.
     public void refuse(@Nullable String reason) {
         refusal = reason;
     }
 
-    /// The guard's rules about who may send what, one line each.
+    /// The ruleset's source filters, one line each.
     public String render() {
         StringBuilder text = new StringBuilder();
         if (rules != null) {
-            for (NftRuleset.SourceFilter pin : rules.containers()) {
-                text.append("guard ").append(pin.link()).append(" may send as ");
-                text.append(words(pin.addresses())).append('\n');
+            for (NftRuleset.SourceFilter filter : rules.containers()) {
+                text.append("filter ").append(filter.link()).append(" may send as ");
+                text.append(words(filter.addresses())).append('\n');
             }
             for (NftRuleset.VxlanSender node : rules.vxlanSenders()) {
-                text.append("guard ").append(node.address()).append(" may send as ");
+                text.append("filter ").append(node.address()).append(" may send as ");
                 text.append(words(node.prefixes())).append(" unencrypted\n");
             }
         }

@@ -50,19 +50,19 @@ public final class MemoryHost implements Host {
     private final Map<String, SteppedLoop> loops = new HashMap<>();
     private final FakeKernel kernel = new FakeKernel();
     private final FakeTunnel tunnel = new FakeTunnel(kernel);
-    private final FakeAttacher plug = new FakeAttacher(kernel);
+    private final FakeAttacher attacher = new FakeAttacher(kernel);
     private final MemoryFilter filter = new MemoryFilter(kernel);
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
 
-    private @Nullable JoinHandler door;
+    private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
     private boolean portTaken;
     private boolean portCheckFails;
     private Runnable listening = () -> {};
     private final Map<Integer, Gossiping> sockets = new HashMap<>();
-    /// By what they are for: the tunnel's port, or the relay's.
+    /// The receivers for the tunnel's port and for the relay's.
     private final Map<Boolean, ProbeSocket.Receiver> probes = new HashMap<>();
     private @Nullable DnsHandler dns;
     private Conntrack conntrack = new Conntrack(0, 0);
@@ -96,7 +96,7 @@ public final class MemoryHost implements Host {
     }
 
     public FakeAttacher containers() {
-        return plug;
+        return attacher;
     }
 
     /// Sets the wall clock.
@@ -143,7 +143,7 @@ public final class MemoryHost implements Host {
 
     @Override
     public RecordJudge recordVerifier(ClusterId cluster) {
-        return network.judge(cluster);
+        return network.recordVerifier(cluster);
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class MemoryHost implements Host {
 
     @Override
     public Attacher openAttacher() {
-        return plug;
+        return attacher;
     }
 
     @Override
@@ -297,7 +297,7 @@ public final class MemoryHost implements Host {
 
     /// Opens a connection to this host's join port.
     JoinConnection accept(IpAddress source) throws IOException {
-        JoinHandler open = door;
+        JoinHandler open = joinHandler;
         if (open == null) {
             throw new ConnectException("Connection refused");
         }
@@ -313,12 +313,12 @@ public final class MemoryHost implements Host {
         listening = action;
     }
 
-    /// Whether another program has the port for joins.
+    /// Whether another program uses the join port.
     public void takeJoinPort(boolean taken) {
         portTaken = taken;
     }
 
-    /// Whether newcomers that this host admits never get its answer.
+    /// Whether this host's responses to the nodes that it admits are lost.
     public void loseWelcomes(boolean lost) {
         losesWelcomes = lost;
     }
@@ -328,9 +328,9 @@ public final class MemoryHost implements Host {
         if (portTaken) {
             throw new IOException("cannot listen for joins on TCP " + port + ": taken");
         }
-        door = by;
+        joinHandler = by;
         listening.run();
-        return () -> door = null;
+        return () -> joinHandler = null;
     }
 
     @Override
@@ -339,7 +339,7 @@ public final class MemoryHost implements Host {
         return new MemoryDns(handler);
     }
 
-    /// Who answers this machine's containers; null if nobody does.
+    /// The DNS handler for this machine's containers; null if there is none.
     public @Nullable DnsHandler dns() {
         return dns;
     }

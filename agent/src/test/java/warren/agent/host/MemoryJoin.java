@@ -9,20 +9,20 @@ import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.net.IpAddress;
 
-/// A connection to a member in the same JVM. The member answers during the newcomer's `write`.
+/// A connection to a member in the same JVM. The member answers during the joining node's `write`.
 final class MemoryJoin implements JoinConnection {
-    private final JoinHandler door;
+    private final JoinHandler handler;
     private final IpAddress source;
     private final boolean losesWelcome;
     private final JoinResponder responder;
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
 
-    /// @param losesWelcome whether the answer to a newcomer that was installed is lost
-    MemoryJoin(JoinHandler door, IpAddress source, boolean losesWelcome) {
-        this.door = door;
+    /// @param losesWelcome whether the response to an admitted node is lost
+    MemoryJoin(JoinHandler handler, IpAddress source, boolean losesWelcome) {
+        this.handler = handler;
         this.source = source;
         this.losesWelcome = losesWelcome;
-        this.responder = door.responder();
+        this.responder = handler.responder();
     }
 
     @Override
@@ -35,7 +35,7 @@ final class MemoryJoin implements JoinConnection {
             switch (steps.next()) {
                 case JoinStep.Send(byte[] bytes) -> answer.writeBytes(bytes);
                 case JoinStep.Install install -> {
-                    door.install(install, source);
+                    handler.install(install, source);
                     if (losesWelcome) {
                         throw new IOException("Read timed out");
                     }

@@ -34,7 +34,7 @@ public final class MemoryNetwork {
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int HEADERS = 80;
 
-    /// Of IPv4 and UDP.
+    /// The IPv4 and UDP headers.
     private static final int PROBE_HEADERS = 28;
 
     private final VirtualTime time = new VirtualTime();
@@ -68,7 +68,7 @@ public final class MemoryNetwork {
         connected = rule;
     }
 
-    /// What gets through between the machines, of which their links know nothing.
+    /// Sets the path MTU between the machines, without changing the MTU of their links.
     public void narrow(int to) {
         mtu = to;
     }
@@ -90,8 +90,8 @@ public final class MemoryNetwork {
         return random;
     }
 
-    /// A judge that all machines share, so that each record is verified only once.
-    RecordJudge judge(ClusterId cluster) {
+    /// A verifier that all machines share, so that each record is verified only once.
+    RecordJudge recordVerifier(ClusterId cluster) {
         return new RecordJudge(cluster) {
             @Override
             public boolean isGenuine(NodeRecord record) {
@@ -100,7 +100,7 @@ public final class MemoryNetwork {
         };
     }
 
-    /// Sends a packet through the tunnel. It is lost if the tunnel has no way to `to`.
+    /// Sends a packet through the tunnel. It is lost if the tunnel has no path to `to`.
     ///
     /// @param arrival runs on the receiving machine
     void carry(MemoryHost from, IpAddress to, int bytes, Consumer<MemoryHost> arrival) {
@@ -119,7 +119,7 @@ public final class MemoryNetwork {
         }
     }
 
-    /// Has a path probe arrive, where it is not too large.
+    /// Delivers a path probe unless it is too large.
     ///
     /// @param relay whether the sender is its host's relay
     void probe(MemoryHost from, boolean relay, Endpoint to, byte[] payload) {

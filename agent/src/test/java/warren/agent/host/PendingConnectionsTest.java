@@ -13,28 +13,28 @@ import org.junit.jupiter.api.Test;
 import warren.net.IpPrefix;
 
 class PendingConnectionsTest {
-    private final PendingConnections strangers = new PendingConnections();
+    private final PendingConnections pending = new PendingConnections();
 
     @Test
-    void theOldestConnectionMakesRoom() {
+    void evictsTheOldestConnectionWhenFull() {
         List<Socket> sockets = new ArrayList<>();
         for (int i = 0; i < PendingConnections.CAPACITY; i++) {
             sockets.add(new Socket());
-            assertNull(strangers.add(sockets.getLast(), source(i)));
+            assertNull(pending.add(sockets.getLast(), source(i)));
         }
-        assertEquals(sockets.get(0), strangers.add(new Socket(), source(-1)));
-        assertTrue(strangers.remove(sockets.get(1)));
-        assertFalse(strangers.remove(sockets.get(0)), "it has lost its place");
+        assertEquals(sockets.get(0), pending.add(new Socket(), source(-1)));
+        assertTrue(pending.remove(sockets.get(1)));
+        assertFalse(pending.remove(sockets.get(0)), "it was evicted");
     }
 
     @Test
-    void aFloodFromSomeSourcesRemovesNoOtherConnection() {
+    void floodDoesNotEvictOtherSources() {
         Socket honest = new Socket();
-        strangers.add(honest, source(-1));
+        pending.add(honest, source(-1));
         for (int i = 0; i < 10 * PendingConnections.CAPACITY; i++) {
-            strangers.add(new Socket(), source(i % 40));
+            pending.add(new Socket(), source(i % 40));
         }
-        assertTrue(strangers.remove(honest));
+        assertTrue(pending.remove(honest));
     }
 
     private static IpPrefix source(int number) {

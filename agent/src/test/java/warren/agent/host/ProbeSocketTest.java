@@ -30,8 +30,8 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Real sockets behind the real guard, on two machines. On each another program has the tunnel's
-/// port.
+/// Real sockets behind the real nftables ruleset, on two machines. On each, another program uses
+/// the tunnel's port.
 @Tag("root")
 class ProbeSocketTest {
     private static final int PORT = 51820;
@@ -53,8 +53,7 @@ class ProbeSocketTest {
         b = open(other, atB);
         tunnelB = inside(other, () -> new DatagramSocket(PORT));
         tunnelB.setSoTimeout(60_000);
-        lan.bridge()
-                .sh("ip link set port1 mtu 1400"); // which drops what is larger, and says nothing
+        lan.bridge().sh("ip link set port1 mtu 1400"); // silently drops larger packets
     }
 
     private static ProbeSocket open(Machine machine, BlockingQueue<Received> received)
@@ -107,25 +106,25 @@ class ProbeSocketTest {
 
     @ParameterizedTest
     @CsvSource({"10.9.0.1, 10.9.0.2, 28", "fd09::1, fd09::2, 48"})
-    void probesTravelBetweenTheTunnelsPortsWholeOrNotAtAll(String own, String peer, int headers)
+    void probesUseTheTunnelPortsAndAreNeverFragmented(String own, String peer, int headers)
             throws Exception {
         Endpoint there = Endpoint.of(IpAddress.parse(peer), PORT);
         a.send(there, probe(1410 - headers));
         a.send(there, probe(1400 - headers));
-        Received question = next(atB);
-        assertEquals(ByteBuffer.wrap(probe(1400 - headers)), question.payload());
-        assertEquals(Endpoint.of(IpAddress.parse(own), PORT), question.from().withoutSource());
-        assertEquals(there.address(), question.from().source());
+        Received request = next(atB);
+        assertEquals(ByteBuffer.wrap(probe(1400 - headers)), request.payload());
+        assertEquals(Endpoint.of(IpAddress.parse(own), PORT), request.from().withoutSource());
+        assertEquals(there.address(), request.from().source());
 
-        b.send(question.from(), probe(60));
+        b.send(request.from(), probe(60));
         assertEquals(there, next(atA).from().withoutSource());
-        a.send(there, probe(1501 - headers)); // more than the first link takes
+        a.send(there, probe(1501 - headers)); // exceeds the first link's MTU
         a.send(there, probe(61));
         assertEquals(61, next(atB).payload().capacity());
     }
 
     @Test
-    void theTunnelsDatagramsStayItsOwn() throws IOException {
+    void tunnelDatagramsAreNotRedirected() throws IOException {
         try (DatagramSocket tunnelA = inside(lan.machine("c", 3), () -> new DatagramSocket(PORT))) {
             for (byte[] message : List.of(probe(60), new byte[] {4, 0, 0, 0})) {
                 tunnelA.send(

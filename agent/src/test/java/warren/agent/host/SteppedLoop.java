@@ -128,7 +128,7 @@ final class SteppedLoop implements Loop {
         try {
             task.run();
         } catch (IOException _) {
-            // Ignored: the next duty tries again, as on a real loop.
+            // Ignored: the next timer run tries again, as on a real loop.
         } finally {
             busy = false;
         }

@@ -4,7 +4,7 @@ package warren.agent.host;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Time that passes only when told to. Events run in order, on the thread that lets time pass. An
+/// Time that advances only on request. Events run in order, on the thread that lets time pass. An
 /// event may itself let time pass, as a thread that sleeps does.
 final class VirtualTime {
     private record Event(long atNanos, long number, Runnable action) implements Comparable<Event> {

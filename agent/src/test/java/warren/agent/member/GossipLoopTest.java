@@ -143,7 +143,7 @@ class GossipLoopTest {
     }
 
     @Test
-    void aNodeThatLeftHasStillLeftAfterARestart() throws IOException {
+    void leftStateSurvivesARestart() throws IOException {
         NodeRecord gone = record(Identity.generate(random), 4, FOREIGN_INSTANCE);
         NodeRecord dead = record(Identity.generate(random), 4, FOREIGN_INSTANCE);
         others =
@@ -182,7 +182,7 @@ class GossipLoopTest {
     }
 
     @Test
-    void savedNamesAreThereFromTheStartAndADamagedFileIsIgnored() throws IOException {
+    void loadsSavedNamesAndIgnoresADamagedFile() throws IOException {
         gossip.stop();
         Identity peer = Identity.generate(random);
         others = List.of(KnownNode.unheard(record(peer, 1, FOREIGN_INSTANCE)));

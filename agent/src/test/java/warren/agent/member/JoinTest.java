@@ -48,7 +48,7 @@ class JoinTest {
     private final SecureRandom random = new SecureRandom();
     private final Host host = new LinuxHost(new FakeTunnel());
     private final SavedNode member = TestNodes.node("member", 1);
-    private final SavedNode joiner = TestNodes.node("newcomer", 2);
+    private final SavedNode joiner = TestNodes.node("joiner", 2);
     private final List<String> installed = new ArrayList<>();
     private GossipLoop gossip;
     private Closeable listener;
@@ -61,7 +61,7 @@ class JoinTest {
         gossip = new GossipLoop(host, member, files, 51821, new Recorder());
         gossip.start();
         int port = freePort();
-        listener = host.listen(port, desk(true));
+        listener = host.listen(port, joinServer(true));
         seed = new HostPort("127.0.0.1", port);
     }
 
@@ -78,15 +78,15 @@ class JoinTest {
     }
 
     @Test
-    void aNewcomerIsInstalledBeforeTheAnswerAndLearnsAllNodes() throws IOException {
+    void joinerIsInstalledBeforeTheResponseAndLearnsAllNodes() throws IOException {
         JoinDialer.Welcome welcome = dialer(joiner).join(List.of(seed), _ -> joiner.own());
-        assertEquals(List.of("newcomer from 127.0.0.1"), installed);
+        assertEquals(List.of("joiner from 127.0.0.1"), installed);
         assertEquals(TestNodes.DESCRIPTOR, welcome.joined().cluster());
         assertEquals(member.own(), welcome.joined().responder());
         assertTrue(
                 welcome.joined().nodes().stream()
                         .anyMatch(node -> node.record().equals(member.own())));
-        assertEquals("newcomer", gossip.view().members().getFirst().record().name());
+        assertEquals("joiner", gossip.view().members().getFirst().record().name());
     }
 
     /// A node may leave while its rejoin is still connecting.
@@ -106,14 +106,14 @@ class JoinTest {
     }
 
     @Test
-    void aNewcomerIsSavedBeforeTheAnswer() throws IOException {
+    void joinerIsSavedBeforeTheResponse() throws IOException {
         JoinDialer.Welcome _ = dialer(joiner).join(List.of(seed), _ -> joiner.own());
         SavedNode saved = new NodeFiles(StateDirectory.open(directory)).load();
         assertEquals(List.of(new KnownNode(joiner.own(), MemberState.ALIVE, 1)), saved.others());
     }
 
     @Test
-    void aNewcomerThatObjectsToTheNetworkIsNeverInstalled() {
+    void joinerThatRejectsTheNetworkIsNotInstalled() {
         JoinDialer dialer =
                 new JoinDialer(
                         host,
@@ -148,9 +148,9 @@ class JoinTest {
     }
 
     @Test
-    void anEvictedMemberAdmitsNobody() throws IOException {
+    void evictedMemberRefusesJoins() throws IOException {
         HostPort evicted = new HostPort("127.0.0.1", freePort());
-        try (Closeable _ = host.listen(evicted.port(), desk(false))) {
+        try (Closeable _ = host.listen(evicted.port(), joinServer(false))) {
             assertThrows(
                     JoinDialer.NotJoinedException.class,
                     () -> dialer(joiner).join(List.of(evicted), _ -> joiner.own()));
@@ -184,7 +184,7 @@ class JoinTest {
     }
 
     @Test
-    void aNodeThatStartsFromOldStateSignsANewerRecordAndGetsIn() throws IOException {
+    void joinerWithOldStateSignsANewerRecord() throws IOException {
         JoinDialer dialer = dialer(joiner);
         JoinDialer.Welcome _ = dialer.join(List.of(seed), _ -> newer(joiner, 5));
         List<Long> asked = new ArrayList<>();
@@ -298,7 +298,7 @@ class JoinTest {
     }
 
     /// @param isMember whether the answering member still belongs to the cluster
-    private JoinServer desk(boolean isMember) {
+    private JoinServer joinServer(boolean isMember) {
         return new JoinServer(
                 host,
                 member,

@@ -22,7 +22,7 @@ class PeerEpochsTest {
     private long nowNanos;
 
     @Test
-    void aReplayedLowerEpochNeitherReplacesNorProlongsTheCurrentOne() {
+    void ignoresAReplayedLowerEpoch() {
         NodeRecord peer = record(2);
         Member member = new Member(peer, NodeAddress.of(CLUSTER, peer.id()), MemberState.DEAD, 0);
         MembersView view = new MembersView(record(1), List.of(member));

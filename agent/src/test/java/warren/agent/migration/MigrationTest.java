@@ -114,7 +114,7 @@ final class MigrationTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 1", "7, 1, 1", "4 3 1, 4, 3", "9 8 1, 2, 2", "2 2 1, 2, 2", "3 900 2, 2, 2"})
-    void turnsAnySecretHistoryIntoASoundLine(String numbers, int length, int kept) {
+    void convertsAnySecretHistoryToAValidChain(String numbers, int length, int kept) {
         Random random = new Random(1);
         ClusterId cluster = ClusterId.random(random);
         List<ClusterSecret> old =

@@ -325,7 +325,7 @@ final class Agents implements AutoCloseable {
             return named(rawText());
         }
 
-        /// The same with the random values.
+        /// The same, with the actual random values.
         String rawText() {
             return host.kernel().render() + host.filter().render() + host.tunnel().render();
         }

@@ -56,7 +56,7 @@ class AgentsTest {
     }
 
     @Test
-    void whomGossipTellsOfIsOnDiskSecondsLater() throws IOException {
+    void membersLearnedByGossipAreSavedWithinSeconds() throws IOException {
         Agents.Agent a = agents.init("a");
         agents.join("c", agents.join("b", a));
         agents.pass(Duration.ofSeconds(10));
@@ -115,7 +115,7 @@ class AgentsTest {
                 route b.block6 dev wg0 src a.host6 proto 119 metric 1024
                 route a.container/32 dev wrca978112ca src a.host proto 119 metric 1024
                 route a.container6/128 dev wrca978112ca src a.host6 proto 119 metric 1024
-                guard wrca978112ca may send as a.container, a.container6
+                filter wrca978112ca may send as a.container, a.container6
                 [Peer] b
                 AllowedIPs = b.block, b.block6, b/128
                 Endpoint = 192.168.0.3:51820
@@ -136,13 +136,13 @@ class AgentsTest {
         assertEquals(a.container().toString(), b.resolve("a.warren.internal"));
         b.daemon().node().detach(new DetachRequest("b"));
         agents.pass(Duration.ofSeconds(3));
-        // Only the node is called so now.
+        // Only the node has that name now.
         assertNotEquals(b.container().toString(), a.resolve("b.warren.internal"));
         assertTrue(a.resolve("b.warren.internal").startsWith("10.100."));
     }
 
     @Test
-    void packetsPassTheTunnelByWhileBothNodesTrustTheirLan() throws IOException {
+    void usesVxlanWhileBothNodesTrustTheirLan() throws IOException {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         a.attach();
@@ -154,7 +154,7 @@ class AgentsTest {
         agents.pass(Duration.ofSeconds(20));
         assertEquals(List.of("b"), a.daemon().status().unencrypted());
         assertEquals("wrvx", a.host().kernel().route(b.container()));
-        assertTrue(a.text().contains("guard 192.168.0.3 may send as b.block unencrypted"));
+        assertTrue(a.text().contains("filter 192.168.0.3 may send as b.block unencrypted"));
 
         a.host().filter().refuse("nft fails");
         TrustRequest withdrawal = new TrustRequest(LAN, true);
@@ -184,7 +184,7 @@ class AgentsTest {
     }
 
     @Test
-    void theMtuOfAPathIsMeasuredOnceThereIsTraffic() throws IOException {
+    void measuresPathMtuOnceThereIsTraffic() throws IOException {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         agents.pass(Duration.ofMinutes(1));
@@ -202,9 +202,9 @@ class AgentsTest {
         assertEquals(1320, b.daemon().node().peers().getFirst().mtu());
     }
 
-    /// The tunnel does not count what goes past it.
+    /// The tunnel does not count the packets that bypass it.
     @Test
-    void theMtuOfAPathIsMeasuredWherePacketsPassTheTunnelByToo() throws IOException {
+    void measuresPathMtuOverVxlan() throws IOException {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         a.daemon().node().trust(new TrustRequest(LAN, false));
@@ -252,7 +252,7 @@ class AgentsTest {
     }
 
     @Test
-    void aNodeWhoseClockWasSetBackTakesANewKeyAndIsReached() throws IOException {
+    void nodeWithClockSetBackRotatesItsKeyAndIsReachable() throws IOException {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         a.attach();
@@ -286,7 +286,7 @@ class AgentsTest {
     }
 
     @Test
-    void anEvictedNodeSaysSoOnce() throws IOException {
+    void evictedNodeReportsItOnce() throws IOException {
         Agents.Agent a = agents.init("a");
         agents.join("b", a);
         Agents.Agent out = agents.join("c", a);
@@ -300,7 +300,7 @@ class AgentsTest {
     }
 
     @Test
-    void halvesThatEvictEachOthersEvictorNameTheSecretsAsTheCause() throws IOException {
+    void mutualEvictionInAPartitionIsReportedAsASecretMismatch() throws IOException {
         Agents.Agent a = agents.init("a");
         for (String name : List.of("b", "c", "d", "e", "f")) {
             agents.join(name, a);

@@ -40,7 +40,7 @@ class ClockSetBackTest {
     private WarrenNode b;
 
     @BeforeEach
-    void plugTwoNodes() throws IOException {
+    void connectTwoNodes() throws IOException {
         a = NodeMain.on(lan.machine("a", 1));
         b = NodeMain.on(lan.machine("b", 2));
         a.startAgent();
@@ -51,7 +51,7 @@ class ClockSetBackTest {
     }
 
     @Test
-    void reportsTheClockAndTakesANewKey() throws IOException {
+    void reportsTheClockAndRotatesTheKey() throws IOException {
         String before = key(b);
         b.stopAgent("TERM");
         startTomorrow();

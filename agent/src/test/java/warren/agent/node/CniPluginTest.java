@@ -24,8 +24,8 @@ import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
 import warren.net.IpPrefix;
 
-/// The rules of the CNI specification 1.1.0 for plugins, each by a test that quotes it. The machine
-/// is in memory; the answers are the agent's.
+/// The rules of the CNI specification 1.1.0 for plugins, each checked by a test that quotes it. A
+/// real agent answers, on a machine in memory.
 class CniPluginTest extends PluginTest {
     private static final String NETNS = "/run/netns/web";
     private static final int VERSION = 1;
@@ -78,7 +78,7 @@ class CniPluginTest extends PluginTest {
             return text.isEmpty() ? json("{}") : json(text);
         }
 
-        /// @param words that the message has to contain, or the advice
+        /// @param words that the message or its advice must contain
         void fail(int code, String... words) {
             fail(configuration.toString(), code, words);
         }
@@ -145,7 +145,7 @@ class CniPluginTest extends PluginTest {
 
     /// "cniVersion: The same version supplied on input."
     @Test
-    void eachVersionGetsAResultOfItsForm() {
+    void resultFormatMatchesTheVersion() {
         for (String version : List.of("0.3.1", "0.4.0", "1.0.0", "1.1.0")) {
             JsonNode result = call("ADD").version(version).succeed();
             assertEquals(version, result.path("cniVersion").stringValue());
@@ -159,7 +159,7 @@ class CniPluginTest extends PluginTest {
 
     /// "Incompatible CNI version."
     @Test
-    void otherVersionsAreRefusedAndSoAreCommandsThatAVersionDoesNotHave() {
+    void refusesUnsupportedVersionsAndCommands() {
         call("ADD").version("0.2.0").fail(VERSION, "0.2.0", "set cniVersion to one of 0.3.1");
         call("ADD").version("9.0.0").fail(VERSION, "9.0.0", "\"cniVersion\":\"1.1.0\"");
         call("ADD").set("cniVersion", "null").fail(VERSION, "has no cniVersion");
@@ -195,7 +195,7 @@ class CniPluginTest extends PluginTest {
     /// "Must start with an alphanumeric character, optionally followed by any combination of one or
     /// more alphanumeric characters, underscore, dot or hyphen."
     @Test
-    void identifiersOfAnotherFormAreRefused() {
+    void refusesMalformedIdentifiers() {
         for (String bad : List.of("-a", "a b", "a/b", "é", "..")) {
             call("ADD").with("CNI_CONTAINERID", bad).fail(VARIABLES, "CNI_CONTAINERID", bad);
             call("ADD").set("name", "\"" + bad + "\"").fail(CONFIGURATION, bad);
@@ -206,7 +206,7 @@ class CniPluginTest extends PluginTest {
 
     /// "If the plugin is unable to use this interface name it must return an error."
     @Test
-    void anInterfaceNameThatCannotBeUsedIsRefusedAndItsDelSucceeds() {
+    void invalidInterfaceNameFailsAddButNotDel() {
         for (String bad : List.of(".", "..", "a/b", "a:b", "a b", "sixteen-letters-")) {
             call("ADD").with("CNI_IFNAME", bad).fail(VARIABLES, "CNI_IFNAME", bad);
         }
@@ -215,7 +215,7 @@ class CniPluginTest extends PluginTest {
     }
 
     @Test
-    void aNamespaceThatIsNoneIsRefused() throws IOException {
+    void refusesAnInvalidNamespace() throws IOException {
         call("ADD").with("CNI_NETNS", "/run/netns/none").fail(VARIABLES, "CNI_NETNS", "is gone");
         call("ADD").with("CNI_NETNS", "netns").fail(VARIABLES, "CNI_NETNS", "not an absolute path");
         assertEquals(1, inUse(), "the node's own");
@@ -232,7 +232,7 @@ class CniPluginTest extends PluginTest {
     /// "Unsupported field in network configuration. The error message must contain the key and
     /// value of the unsupported field."
     @Test
-    void addressesOfAnotherAuthorAreRefused() {
+    void refusesAnotherIpamPlugin() {
         call("ADD").set("ipam", "{\"type\":\"dhcp\"}").fail(FIELD, "ipam", "dhcp", "remove it");
         call("DEL").set("ipam", "{\"type\":\"dhcp\"}").succeed();
         call("ADD").set("ipam", "{}").succeed();
@@ -253,7 +253,7 @@ class CniPluginTest extends PluginTest {
     /// "If an interface of the requested name already exists in the container, the CNI plugin MUST
     /// return with an error."
     @Test
-    void anInterfaceThatIsThereAlreadyIsRefused() throws IOException {
+    void refusesAnExistingInterface() throws IOException {
         agent.daemon().node().attach(new AttachRequest("mine", NETNS, null));
         call("ADD").fail(CONTAINER, "taken");
         assertEquals(List.of("mine"), containers().stream().map(ContainerStatus::name).toList());
@@ -263,7 +263,7 @@ class CniPluginTest extends PluginTest {
     /// "A given container ID may be added to a specific network more than once only if each
     /// addition is done with a different interface name."
     @Test
-    void containersInterfacesAndNetworksAreToldApart() {
+    void distinguishesContainersInterfacesAndNetworks() {
         call("ADD").succeed();
         call("DEL").with("CNI_IFNAME", "eth1").succeed();
         call("DEL").with("CNI_CONTAINERID", "we").succeed();
@@ -271,9 +271,9 @@ class CniPluginTest extends PluginTest {
         assertEquals(1, containers().size());
     }
 
-    /// Its `DEL` may have come while no agent ran, and no sweep since.
+    /// Its `DEL` may have arrived while the agent was stopped, with no cleanup since.
     @Test
-    void aContainerThatStartsAgainInAnotherNamespaceNeedsNoDel() {
+    void restartInAnotherNamespaceNeedsNoDel() {
         call("ADD").succeed();
         agent.host().containers().add(NETNS, 99);
         call("ADD").succeed();
@@ -282,7 +282,7 @@ class CniPluginTest extends PluginTest {
 
     /// "A delete must still be executed even if the add fails": there is nothing left to delete.
     @Test
-    void anAddThatFailsHalfWayUndoesItself() throws IOException {
+    void failedAddIsRolledBack() throws IOException {
         agent.host().containers().broken = true;
         call("ADD").fail(FAILED, "the kernel says no");
         assertEquals(List.of(), containers());
@@ -294,7 +294,7 @@ class CniPluginTest extends PluginTest {
     /// "Plugins MUST accept multiple DEL calls for the same pair, and return success if the
     /// interface in question is missing"; `CNI_NETNS` and `prevResult` are optional.
     @Test
-    void delSucceedsHoweverOftenAndWhateverIsMissing() throws IOException {
+    void delIsIdempotentAndToleratesMissingInput() throws IOException {
         call("DEL").succeed();
         call("ADD").succeed();
         assertEquals(2, inUse());
@@ -307,7 +307,7 @@ class CniPluginTest extends PluginTest {
     }
 
     @Test
-    void anAddressIsFreedWithItsNamespaceWhereDelNeverCame() throws IOException {
+    void addressIsFreedWithItsNamespaceWithoutDel() throws IOException {
         call("ADD").succeed();
         agent.restart();
         assertEquals(1, containers().size());
@@ -341,9 +341,9 @@ class CniPluginTest extends PluginTest {
         assertEquals("10.1.0.1", result.at("/dns/nameservers/0").stringValue());
     }
 
-    /// Of the conventions: the capability `ips`, then `args`, then `CNI_ARGS`.
+    /// The CNI conventions' order: the capability `ips`, then `args`, then `CNI_ARGS`.
     @Test
-    void anAddressAskedForIsGiven() {
+    void assignsTheRequestedAddress() {
         Call call = call("ADD").with("CNI_ARGS", "IgnoreUnknown=1;IP=10.100.0.9;K8S_POD_NAME=db");
         call.succeed();
         assertEquals(List.of(new ContainerStatus("db", "10.100.0.9")), containers());
@@ -395,7 +395,7 @@ class CniPluginTest extends PluginTest {
     }
 
     @Test
-    void aSubnetMakesItASeparateNetwork() {
+    void subnetCreatesAnIsolatedNetwork() {
         call("ADD").set("subnet", "\"10.100.200.0/24\"").succeed();
         assertTrue(address().startsWith("10.100.200."), address());
         call("DEL").succeed();
@@ -413,7 +413,7 @@ class CniPluginTest extends PluginTest {
 
     /// "Try again later. If the plugin detects some transient condition that should clear up."
     @Test
-    void anAddressThatIsTakenMayBeFreeLater() {
+    void addressInUseIsATransientError() {
         call("ADD").with("CNI_ARGS", "IP=10.100.0.9").succeed();
         Call other =
                 call("ADD")
@@ -425,9 +425,9 @@ class CniPluginTest extends PluginTest {
         other.succeed();
     }
 
-    /// A full network has room again when containers end, so this is transient too.
+    /// A full network has room again when containers exit, so this is transient too.
     @Test
-    void withNoAddressLeftTheRuntimeMayTryAgainLater() throws IOException {
+    void addressExhaustionIsATransientError() throws IOException {
         IpPrefix subnet = IpPrefix.parse("10.100.200.0/24");
         for (int i = 0; i < 254; i++) {
             attachments().reserve("other " + i, subnet);
@@ -441,7 +441,7 @@ class CniPluginTest extends PluginTest {
     /// "The plugin should return an error if a resource included in the CNI Result type is listed
     /// in prevResult, but is missing or in an invalid state."
     @Test
-    void checkFindsWhatAContainerHasLost() {
+    void checkDetectsMissingResources() {
         String result = call("ADD").succeed().toString();
         Call check = call("CHECK").set("prevResult", result);
         check.succeed();
@@ -472,7 +472,7 @@ class CniPluginTest extends PluginTest {
     /// "A plugin should remove any IPAM reservations associated with attachments not in the
     /// provided list."
     @Test
-    void gcRemovesWhatTheRuntimeDoesNotKnow() {
+    void gcRemovesUnlistedAttachments() {
         call("ADD").succeed();
         call("ADD").with("CNI_CONTAINERID", "b").with("CNI_NETNS", "/run/netns/other").succeed();
         String field = "cni.dev/valid-attachments";
@@ -491,7 +491,7 @@ class CniPluginTest extends PluginTest {
 
     /// "A plugin must exit with a zero return code if the plugin is ready to service ADD requests."
     @Test
-    void aMachineWithoutAClusterSaysSoAndDelSucceeds() {
+    void reportsAMissingClusterButDelSucceeds() {
         call("STATUS").with("CNI_CONTAINERID", "").succeed();
         agent = agents.new Agent("lonely");
         call("STATUS").fail(UNAVAILABLE, "this machine is not a node yet", "warren init");
@@ -503,7 +503,7 @@ class CniPluginTest extends PluginTest {
     /// "The plugin is not available, and existing containers in the network may have limited
     /// connectivity."
     @Test
-    void withoutATunnelStatusSaysThatContainersAreCutOff() throws IOException {
+    void statusReportsLimitedConnectivityWithoutATunnel() throws IOException {
         agent.host().tunnel().setBroken(true);
         agent.restart();
         call("STATUS").fail(CUT_OFF, "the tunnel is not up yet", "no /dev/net/tun");
@@ -512,7 +512,7 @@ class CniPluginTest extends PluginTest {
     }
 
     @Test
-    void aNodeThatStartsAgainGivesAnotherContainerAnotherAddress() throws IOException {
+    void restartedNodeDoesNotReuseAnAssignedAddress() throws IOException {
         call("ADD").succeed();
         String address = address();
         agent.restart();

@@ -33,7 +33,7 @@ import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
 
-/// Three whole agents in memory that ask each other why one does not reach another.
+/// Three whole agents in memory that diagnose connectivity between each other.
 @ExtendWith(FastCurves.class)
 class DiagnosticsTest {
     @TempDir(factory = Agents.InMemory.class)
@@ -119,7 +119,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void asksThroughOthersAboutANodeThatDoesNotAnswer() throws IOException {
+    void queriesOtherNodesAboutASilentNode() throws IOException {
         MemoryHost one = a.host();
         MemoryHost other = b.host();
         agents.network().connect((from, to) -> !Set.of(one, other).equals(Set.of(from, to)));
@@ -143,7 +143,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void allThreeCommandsTellAStoppedAgentFromAnUnknownCause() throws IOException {
+    void allThreeCommandsDistinguishAStoppedAgentFromAnUnknownCause() throws IOException {
         b.kill();
         assertCode("peer-agent-down", 2);
         b.host().tunnel().remove();

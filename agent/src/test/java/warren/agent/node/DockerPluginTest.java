@@ -16,8 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.container.ContainerNames;
 import warren.control.ContainerStatus;
 
-/// What the agent answers Docker, as Docker asks it. The machine is in memory, and there is no
-/// Docker.
+/// The agent's responses to the requests that Docker sends. The machine is in memory, and there is
+/// no Docker.
 class DockerPluginTest extends PluginTest {
     private static final String ENDPOINT = "43e2ad92bc72bdac266e006b7d077c10bd4b41be";
 
@@ -29,7 +29,7 @@ class DockerPluginTest extends PluginTest {
                 .answer(method, request.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// An address as Docker gets it, without its length.
+    /// An address as Docker gets it, without its prefix length.
     private String address() throws IOException {
         return address("10.100.0.0/16");
     }
@@ -66,9 +66,9 @@ class DockerPluginTest extends PluginTest {
         return ask("IpamDriver.ReleaseAddress", "{\"Address\":\"%s\"}".formatted(address));
     }
 
-    /// Its gateways are its own: Docker refuses a container on two networks that share one.
+    /// It has its own gateways: Docker refuses a container on two networks that share one.
     @Test
-    void aSeparateNetworkIsOneOfItsSubnets() throws IOException {
+    void isolatedNetworkUsesAnIsolatedSubnet() throws IOException {
         assertTrue(
                 ask("IpamDriver.RequestPool", "{\"Pool\":\"10.100.200.0/24\"}")
                         .startsWith(
@@ -96,7 +96,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void whatDockerAsksBeforeAnyContainer() throws IOException {
+    void answersDockersInitialRequests() throws IOException {
         assertEquals(
                 "{\"Implements\":[\"NetworkDriver\",\"IpamDriver\"]}", ask("Plugin.Activate", ""));
         assertEquals(
@@ -111,7 +111,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void aContainerGetsALinkWithRoutesToTheOverlayAlone() throws IOException {
+    void containerGetsALinkWithOnlyOverlayRoutes() throws IOException {
         String address = address();
         assertTrue(create(address).matches(".*\"MacAddress\":\"02:57:0a:64:.*::a64:.*/128\"}}"));
         assertTrue(
@@ -129,7 +129,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void eachCallRepeatedIsTheSame() throws IOException {
+    void callsAreIdempotent() throws IOException {
         String address = address();
         assertEquals(create(address), create(address));
         assertEquals(join(), join());
@@ -143,7 +143,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void anAddressIsHeldUntilDockerReleasesItWhateverTheAgentDoes() throws IOException {
+    void addressIsHeldUntilDockerReleasesIt() throws IOException {
         String address = address();
         agent.restart();
         create(address);
@@ -222,7 +222,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void aContainerWhoseNamespaceEndsLosesItsLinkAndKeepsItsAddress() throws IOException {
+    void deletedNamespaceLosesItsLinkAndKeepsItsAddress() throws IOException {
         String address = address();
         create(address);
         join();
@@ -241,7 +241,7 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
-    void whatCannotBeAnsweredIsRefusedInBothWords() throws IOException {
+    void invalidRequestsSetBothErrorFields() throws IOException {
         for (String call :
                 List.of(
                         "IpamDriver.RequestAddress",

@@ -32,7 +32,7 @@ import warren.lab.WarrenNode;
 import warren.linux.namespace.NetworkNamespace;
 
 /// If creating a node fails, there is no node afterwards, nor after a restart. All tests use one
-/// machine. [FailedJoinTest] has what needs no real sockets and interfaces.
+/// machine. [FailedJoinTest] has the cases that need no real sockets and interfaces.
 @Tag("root")
 @Timeout(300)
 class FailedStartTest {
@@ -94,7 +94,7 @@ class FailedStartTest {
     }
 
     @Test
-    void aPortTakenWhileTheTunnelWasDownIsAProblemUntilItIsFree() throws IOException {
+    void reportsATakenTunnelPortUntilItIsFree() throws IOException {
         late.control().init(INIT);
         late.stopAgent("TERM");
         late.stopTunnel();
@@ -132,7 +132,7 @@ class FailedStartTest {
     }
 
     @Test
-    void anEndpointThatNoOtherMachineReachesIsRefused() throws IOException {
+    void refusesAnUnreachableEndpoint() throws IOException {
         for (String endpoint :
                 List.of("::1", "127.0.0.1:51820", "0.0.0.0", "224.0.0.1", "[fe80::1]:1")) {
             InitRequest init = new InitRequest("late", null, List.of(endpoint));

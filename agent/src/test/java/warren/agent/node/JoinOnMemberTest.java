@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -87,7 +88,7 @@ final class JoinOnMemberTest {
     }
 
     @Test
-    void saysSoIfTheNodeIsTooOutdatedToReconnect() throws IOException {
+    void failsIfTheNodeIsTooOutdatedToReconnect() throws IOException {
         moveBoth();
         for (int i = 0; i < 4; i++) {
             a.daemon().node().rotate();

@@ -31,7 +31,7 @@ class KernelNatTest {
     @AutoClose private final Lan right = new Lan(2);
 
     @Test
-    void twoNodesFindTheirWayThroughNatsAndAroundAFirewall() throws IOException {
+    void twoNodesConnectThroughNatsAndAroundAFirewall() throws IOException {
         String launcher = System.getProperty("warren.launcher");
         WarrenNode hub = new WarrenNode(internet.machine("hub", 1), launcher);
         WarrenNode home = new WarrenNode(left.machine("home", 2), launcher);

@@ -48,12 +48,12 @@ class KernelNodesTest {
     private static final Pattern LOSS =
             Pattern.compile("([0-9]+) packets transmitted, ([0-9]+) received");
 
-    /// What containers send, as no underlay may see it.
+    /// The payload that containers send, which must never appear on the underlay.
     private static final String PLAIN = "icmp[icmptype]=icmp-echo or tcp port 5201";
 
     private static final int PCAP_HEADER = 24;
 
-    /// Prints all about the interface but its MTU, which follows that of the paths.
+    /// Prints the interface's attributes except its MTU, which follows that of the paths.
     private static final String LINK = "ip -o link show wg0 | sed 's/ mtu [0-9]*//'";
 
     @AutoClose private final Lan lan = new Lan();
@@ -146,7 +146,7 @@ class KernelNodesTest {
     /// alpha's.
     @Test
     @Order(4)
-    void isTheSameAsATunnelMadeByHand() throws IOException {
+    void matchesAManuallyConfiguredTunnel() throws IOException {
         PeerStatus peer = alpha.control().peers().getFirst();
         Machine byHand = lan.machine("byhand", 3);
         byHand.write("/run/key", alpha.machine().sh("wg show wg0 private-key"));
@@ -177,8 +177,8 @@ class KernelNodesTest {
         }
     }
 
-    /// Sorted, and without what may differ: numbers of interfaces, our mark, and the source of what
-    /// the node itself sends.
+    /// Sorted, and without what may differ: interface indexes, our mark, and the source of what the
+    /// node itself sends.
     private static List<String> dump(Machine machine, String command) {
         return machine.sh(command)
                 .replaceAll("(?m)^\\d+: | alias \\S+| src \\S+| proto \\S+| metric \\d+|\\\\", "")
@@ -189,12 +189,12 @@ class KernelNodesTest {
                 .toList();
     }
 
-    /// The underlay swallows larger packets without a word, as many routers do.
+    /// The underlay silently drops larger packets, as many routers do.
     @Test
     @Order(5)
-    void largePacketsGetThroughAnUnderlayThatBecomesNarrow() throws IOException {
+    void largePacketsSurviveAnUnderlayMtuDecrease() throws IOException {
         Capture plain = new Capture(lan, PLAIN);
-        beta.machine().sh("ip link set eth0 mtu 1400"); // and alpha does not know
+        beta.machine().sh("ip link set eth0 mtu 1400"); // alpha is not notified
         String ping = "ping -q -c 20 -i 0.1 -M dont -s 1372 10.100.0.3";
         Eventually.holds(
                 "a ping as large as before arrives, in parts",
@@ -211,7 +211,7 @@ class KernelNodesTest {
 
     @Test
     @Order(6)
-    void whatSomebodyRemovesIsMadeAgain() {
+    void restoresRemovedKernelState() {
         Capture plain = new Capture(lan, PLAIN);
         for (String removal :
                 List.of("ip route flush proto 119", "nft flush ruleset", "ip link delete wg0")) {
@@ -235,7 +235,7 @@ class KernelNodesTest {
         String output = Files.readString(alpha.machine().file("/run/ping"));
         Matcher counts = LOSS.matcher(output);
         assertTrue(counts.find(), output);
-        // The last ping may still have been on its way.
+        // The last ping may still have been in flight.
         int lost = Integer.parseInt(counts.group(1)) - Integer.parseInt(counts.group(2));
         assertTrue(lost <= 1, output);
         assertEquals(interfaceBefore, alpha.machine().sh(LINK));

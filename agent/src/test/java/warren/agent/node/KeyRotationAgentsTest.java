@@ -35,8 +35,8 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
-/// Whole agents in memory. Their tunnels lose sessions with a key, as the kernel's does, and TCP is
-/// blocked, so only key notices can reconnect them.
+/// Whole agents in memory. Their tunnels lose their sessions when the key changes, as the kernel's
+/// does, and TCP is blocked, so only key notices can reconnect them.
 @ExtendWith(FastCurves.class)
 class KeyRotationAgentsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -139,7 +139,7 @@ class KeyRotationAgentsTest {
     }
 
     @Test
-    void aLongWaitForAPeerCausesNoExtraPassesAndEndsWithItsConfirmation() throws IOException {
+    void longWaitCausesNoExtraPassesAndEndsOnConfirmation() throws IOException {
         String before = blockScheduledRotation();
         int reads = a.host().kernel().snapshots();
         receiveFromC(300);

@@ -32,7 +32,7 @@ class ManyContainersTest {
 
     @AutoClose private Agents agents;
     private Agent node;
-    private FakeAttacher plug;
+    private FakeAttacher attacher;
 
     /// The versions of `containers.json` that were on disk while links were deleted.
     private final Set<String> versions = new HashSet<>();
@@ -41,13 +41,13 @@ class ManyContainersTest {
     void attach(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
         agents = new Agents(directory, 1);
         node = agents.init("a");
-        plug = node.host().containers();
+        attacher = node.host().containers();
         for (int i = 0; i < COUNT; i++) {
-            plug.add("/run/netns/c" + i, i);
+            attacher.add("/run/netns/c" + i, i);
             node.daemon().node().attach(new AttachRequest("c" + i, "/run/netns/c" + i, null, null));
         }
-        plug.aliveChecks = 0;
-        plug.onUnplug =
+        attacher.aliveChecks = 0;
+        attacher.onUnplug =
                 () -> {
                     try {
                         versions.add(Files.readString(node.file("containers.json")));
@@ -64,13 +64,13 @@ class ManyContainersTest {
         assertFalse(node.rawText().contains("link wr"), node.rawText());
         assertEquals(2, versions.size());
         // Each pass checks every container.
-        assertTrue(plug.aliveChecks <= 2 * COUNT, plug.aliveChecks + " checks");
+        assertTrue(attacher.aliveChecks <= 2 * COUNT, attacher.aliveChecks + " checks");
     }
 
     @Test
     void theContainersOfTheLastBootAreDetachedTogether() throws IOException {
         node.powerOff();
-        plug.reset();
+        attacher.reset();
         node.restart();
         agents.pass(Duration.ofSeconds(1));
 
@@ -84,20 +84,20 @@ class ManyContainersTest {
         agents.pass(Duration.ofSeconds(5));
         String before = node.rawText();
         int snapshots = node.host().kernel().snapshots();
-        plug.aliveChecks = 0;
-        plug.onUnplug = () -> {};
-        plug.add("/run/netns/new", COUNT);
+        attacher.aliveChecks = 0;
+        attacher.onUnplug = () -> {};
+        attacher.add("/run/netns/new", COUNT);
         node.daemon().node().attach(new AttachRequest("new", "/run/netns/new", null, null));
         assertEquals(snapshots, node.host().kernel().snapshots());
-        assertEquals(0, plug.aliveChecks);
+        assertEquals(0, attacher.aliveChecks);
 
         String attached = node.rawText();
         agents.pass(Duration.ofMinutes(1));
         assertEquals(attached, node.rawText(), "a full pass finds nothing left to do");
 
-        plug.aliveChecks = 0;
+        attacher.aliveChecks = 0;
         node.daemon().node().detach(new DetachRequest("new"));
-        assertEquals(0, plug.aliveChecks);
+        assertEquals(0, attacher.aliveChecks);
         assertEquals(before, node.rawText());
     }
 }

@@ -59,7 +59,7 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
-    void aContainerComesAndGoes() {
+    void attachesAndDetachesAContainer() {
         String network = succeed("create", NETWORK);
         assertEquals(
                 """
@@ -86,7 +86,7 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
-    void anAddressAskedForIsGiven() {
+    void assignsTheRequestedAddress() {
         succeed("setup", container(NETWORK, "[\"10.100.0.9\"]"));
         assertEquals(List.of(new ContainerStatus("web", "10.100.0.9")), containers());
     }
@@ -112,7 +112,7 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
-    void aSubnetMakesItASeparateNetwork() {
+    void subnetCreatesAnIsolatedNetwork() {
         String network = succeed("create", withSubnets("10.100.200.0/24"));
         succeed("setup", container(network, "null"));
         String address = containers().getFirst().address();
@@ -121,7 +121,7 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
-    void networksThatCannotBeAreRefused() {
+    void refusesInvalidNetworks() {
         fail("create", withSubnets("10.1.0.0/16"), "isolated networks are 10.100.192.0/24 to");
         fail("create", withSubnets("10.100.200.0/24", "10.100.201.0/24"), "several subnets");
         fail("create", NETWORK.replace("\"internal\":false", "\"internal\":true"), "internal");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.InitRequest;
@@ -123,7 +124,7 @@ final class OutdatedNodeTest {
     }
 
     @Test
-    void nodesThatStillHaveEachOtherAreNotExcludedByOneThatRotatedAlone() throws IOException {
+    void connectedNodesAreNotExcludedByOneThatRotatedAlone() throws IOException {
         Agents.Agent c = agents.join("c", a);
         agents.pass(Duration.ofSeconds(5));
         agents.divide();
@@ -194,7 +195,7 @@ final class OutdatedNodeTest {
 
     /// An earlier release that is ahead of this node answers in the same way.
     @Test
-    void aRefusalByAnUnidentifiedAgentIsReportedAsObservedUntilItStops() throws IOException {
+    void unauthenticatedRefusalIsReportedUntilItStops() throws IOException {
         agents.divide();
         a.daemon().leave(new LeaveRequest(false));
         a.daemon().init(new InitRequest("a", null, List.of()));
@@ -223,7 +224,7 @@ final class OutdatedNodeTest {
     }
 
     @Test
-    void aMemberThatSleptThroughThisNodesJoinCannotMakeItLeave() throws IOException {
+    void memberThatMissedThisNodesJoinCannotMakeItLeave() throws IOException {
         b.powerOff();
         Agents.Agent late = agents.join("late", a);
         rotate(a, 1);

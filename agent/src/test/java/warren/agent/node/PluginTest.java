@@ -10,7 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.names.Names;
 import warren.agent.reconcile.Attachments;
 
-/// A node on its own, in memory, whose agent has the time to settle. Container engines ask it.
+/// A single node in memory, whose agent has had time to settle, for tests of container engine
+/// plugins.
 public abstract class PluginTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;

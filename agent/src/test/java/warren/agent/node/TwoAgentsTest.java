@@ -53,7 +53,7 @@ import warren.net.PublicKey;
 /// ```
 ///   ca 10.100.0.2 ── alpha 10.9.0.1 ─┐
 ///   cb 10.100.0.3 ── beta  10.9.0.2 ─┼─ lan
-///                 stranger 10.9.0.3 ─┘  must not get in
+///                 outsider 10.9.0.3 ─┘  must not get in
 /// ```
 @Tag("root")
 @Timeout(600)
@@ -63,14 +63,14 @@ class TwoAgentsTest {
 
     private WarrenNode alpha;
     private WarrenNode beta;
-    private WarrenNode stranger;
+    private WarrenNode outsider;
     private ClusterId cluster;
 
     @BeforeAll
     void aClusterOfTwo() throws IOException {
         alpha = node("alpha", 1);
         beta = node("beta", 2);
-        stranger = node("stranger", 3);
+        outsider = node("outsider", 3);
         alpha.machine().sh("ip netns add ca");
         beta.machine().sh("ip netns add cb");
         alpha.startAgent();
@@ -99,7 +99,7 @@ class TwoAgentsTest {
     }
 
     @Test
-    void theContractsFieldsAreThere() throws IOException {
+    void apiReportsTheDocumentedFields() throws IOException {
         Status status = alpha.control().status();
         assertEquals(Status.State.JOINED, status.state());
         assertEquals("10.100.0.0/16", status.network());
@@ -134,13 +134,13 @@ class TwoAgentsTest {
     }
 
     @Test
-    void aDeadTunnelComesBack() throws IOException {
+    void restartsADeadTunnel() throws IOException {
         alpha.stopTunnel();
         assertReachable();
     }
 
     @Test
-    void everythingAtOnceComesBack() throws IOException {
+    void recoversAfterAllAgentsAndTunnelsStop() throws IOException {
         alpha.stopAgent("TERM");
         beta.stopAgent("TERM");
         alpha.stopTunnel();
@@ -160,13 +160,14 @@ class TwoAgentsTest {
                     ip addr flush dev wg0          | ip addr show dev wg0    | inet 10.100                  | routes or links
                     nft flush ruleset              | nft list tables         | inet warren                  | the nftables ruleset
                     """)
-    void whatOthersRemoveIsPutBackAndSaid(String fault, String question, String answer, String said)
+    void restoresAndLogsRemovedKernelState(String fault, String query, String answer, String logged)
             throws IOException {
         int before = alpha.log().length();
         alpha.machine().sh(fault);
-        Eventually.holds(answer + " is back", () -> alpha.machine().sh(question).contains(answer));
+        Eventually.holds(answer + " is back", () -> alpha.machine().sh(query).contains(answer));
         Eventually.holds(
-                "the log says so", () -> alpha.log().substring(before).contains("changed " + said));
+                "the log says so",
+                () -> alpha.log().substring(before).contains("changed " + logged));
         assertReachable();
     }
 
@@ -174,7 +175,7 @@ class TwoAgentsTest {
     /// only the handshake decides who owns the key.
     @Test
     @Tag("long")
-    void aMemberThatAnnouncesAnothersKeyCannotCutItOffFromAPeerThatRestarts() throws IOException {
+    void stolenPublicKeyDoesNotCutOffItsOwnerAfterAPeerRestart() throws IOException {
         JoinToken token = JoinToken.parse(alpha.control().token().token());
         Identity impostor = joinWithTheKeyOf(beta, token);
         Eventually.holds(
@@ -212,30 +213,30 @@ class TwoAgentsTest {
         JoinDialer dialer =
                 new JoinDialer(
                         new LinuxHost(new FakeTunnel()), token.cluster(), token.secret(), impostor);
-        try (NetworkNamespace outside = NetworkNamespace.open(stranger.machine().network())) {
+        try (NetworkNamespace outside = NetworkNamespace.open(outsider.machine().network())) {
             JoinDialer.Welcome _ = outside.run(() -> dialer.join(token.seeds(), _ -> record));
         }
         return impostor;
     }
 
     @Test
-    void aWrongSecretGetsOneLineAndLearnsNothing() throws IOException {
-        stranger.startAgent();
+    void wrongSecretGetsOneErrorAndLearnsNothing() throws IOException {
+        outsider.startAgent();
         JoinToken right = JoinToken.parse(alpha.control().token().token());
         ClusterSecret wrong = ClusterSecret.random(new Random(1));
         String token = new JoinToken(right.cluster(), wrong, right.seeds()).encode();
         RefusedException e =
                 assertThrows(
                         RefusedException.class,
-                        () -> stranger.control().join(new JoinRequest(token, "x", List.of())));
+                        () -> outsider.control().join(new JoinRequest(token, "x", List.of())));
         String message = String.valueOf(e.getMessage());
         assertTrue(message.startsWith("cannot join: "), message);
         assertTrue(message.lines().count() == 1, message);
-        assertEquals(Status.State.UNINITIALISED, stranger.control().status().state());
+        assertEquals(Status.State.UNINITIALISED, outsider.control().status().state());
         Eventually.holds(
-                "no tunnel is left", () -> !stranger.machine().sh("ip -o link").contains(" wg0"));
+                "no tunnel is left", () -> !outsider.machine().sh("ip -o link").contains(" wg0"));
         assertEquals(1, alpha.control().peers().size());
-        stranger.stopAgent("TERM");
+        outsider.stopAgent("TERM");
     }
 
     @Test
@@ -254,7 +255,7 @@ class TwoAgentsTest {
     }
 
     @Test
-    void aContainerThatVanishesGivesItsAddressBack() throws IOException {
+    void vanishedContainerReleasesItsAddress() throws IOException {
         alpha.machine().sh("ip netns add cx");
         String first;
         try {

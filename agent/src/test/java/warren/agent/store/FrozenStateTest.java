@@ -37,7 +37,7 @@ final class FrozenStateTest {
 
     @ParameterizedTest
     @CsvSource({"4000774, true", "3e15212, false", "110ed4d3, false"})
-    void opensWhole(String commit, boolean flat) throws IOException {
+    void loadsCompletely(String commit, boolean flat) throws IOException {
         String sample = commit + "/b";
         JsonNode status = StateSamples.status(sample, "");
         NodeFiles files = StateSamples.copy(sample, directory);

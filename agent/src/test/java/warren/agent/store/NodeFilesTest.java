@@ -96,7 +96,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void noMessageHoldsASecret() throws IOException {
+    void errorMessagesContainNoSecret() throws IOException {
         TestNodes.save(files, node);
         byte[] secrets = Files.readAllBytes(directory.resolve("secrets"));
         secrets[secrets.length / 2] ^= 1;

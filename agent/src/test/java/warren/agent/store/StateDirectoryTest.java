@@ -29,7 +29,7 @@ class StateDirectoryTest {
     }
 
     @Test
-    void aDirectoryOpenToOthersIsClosed() throws IOException {
+    void restrictsLooseDirectoryPermissions() throws IOException {
         Path open = Files.createDirectory(parent.resolve("open"));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertNull(StateDirectory.open(open).read("nothing"));
