@@ -38,7 +38,7 @@ public record Assessment(
         for (PeerEvidence peer : tested) {
             new PeerCause(peer, own, count.connected() > 0)
                     .find()
-                    .ifPresent(cause -> causes.put(peer.silentPeer().member().id(), cause));
+                    .ifPresent(cause -> causes.put(peer.id(), cause));
         }
         int connected =
                 count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
@@ -46,18 +46,14 @@ public record Assessment(
         List<Finding> drops =
                 own.stream().filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches).toList();
         List<Finding> tolerated = Collections.disjoint(drops, causes.values()) ? drops : List.of();
+        List<Finding> remote =
+                causes.values().stream().filter(cause -> !own.contains(cause)).distinct().toList();
         return new Assessment(
                 excluded
                         ? new PeerCount(count.total(), 0, 0)
                         : new PeerCount(count.total(), connected, count.idle()),
                 checks.stream().map(check -> relevant(check, tolerated, relayed)).toList(),
-                summarise(
-                        causes.values().stream()
-                                .filter(cause -> !own.contains(cause))
-                                .distinct()
-                                .toList(),
-                        connections,
-                        tested),
+                summarise(remote, connections, tested),
                 causes,
                 tolerated);
     }
@@ -81,10 +77,11 @@ public record Assessment(
     private static List<Finding> summarise(
             List<Finding> found, Connections connections, List<PeerEvidence> tested) {
         List<SilentPeer> silent = connections.silent();
+        boolean anyConnected = tested.stream().anyMatch(PeerEvidence::isConnected);
         if (found.size() > 1
                 && silent.size() == connections.count().total()
                 && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
-                && tested.stream().noneMatch(PeerEvidence::isConnected)) {
+                && !anyConnected) {
             // The fault is probably near this node, so do not suggest forgetting the others.
             return List.of(
                     ProblemCode.PEER_UNREACHABLE.of(
@@ -96,18 +93,16 @@ public record Assessment(
         }
         List<Finding> all = new ArrayList<>(found);
         int untested = silent.size() - tested.size();
-        if (untested > 0
-                && (!found.isEmpty()
-                        || tested.isEmpty()
-                        || tested.stream().anyMatch(PeerEvidence::isConnected))) {
+        if (untested > 0 && (!found.isEmpty() || tested.isEmpty() || anyConnected)) {
+            String cause =
+                    tested.isEmpty()
+                            ? untested
+                                    + (untested == 1 ? " peer does" : " peers do")
+                                    + " not answer"
+                            : "and " + untested + " more peers do not answer";
             all.add(
                     ProblemCode.PEER_UNREACHABLE.of(
-                            tested.isEmpty()
-                                    ? untested
-                                            + (untested == 1 ? " peer does" : " peers do")
-                                            + " not answer"
-                                    : "and " + untested + " more peers do not answer",
-                            "`warren peers` lists all, and `warren why NODE` tests one"));
+                            cause, "`warren peers` lists all, and `warren why NODE` tests one"));
         }
         return all;
     }

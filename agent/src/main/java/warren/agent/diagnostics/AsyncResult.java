@@ -4,6 +4,7 @@ package warren.agent.diagnostics;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 
@@ -27,6 +28,12 @@ final class AsyncResult<T> {
     /// Null as long as there is no result.
     @Nullable T value() {
         return value;
+    }
+
+    /// The results that are ready within the timeout.
+    static <T> List<T> collect(Host host, List<AsyncResult<T>> all, Duration timeout) {
+        await(host, all, timeout);
+        return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
     /// Waits until all are done, or the time is over.

@@ -56,11 +56,8 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
     Connections after(Map<NodeId, Instant> answered) {
         List<SilentPeer> dated = new ArrayList<>();
         for (SilentPeer each : silent) {
-            Instant last = answered.get(each.member().id());
-            dated.add(
-                    last != null && last.isAfter(each.since())
-                            ? new SilentPeer(each.member(), last)
-                            : each);
+            Instant last = answered.getOrDefault(each.id(), each.since());
+            dated.add(last.isAfter(each.since()) ? new SilentPeer(each.member(), last) : each);
         }
         dated.sort(Comparator.comparing(SilentPeer::since));
         return new Connections(count, dated);

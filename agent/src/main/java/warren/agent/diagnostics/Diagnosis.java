@@ -41,7 +41,7 @@ record Diagnosis(
             List<Step> details) {}
 
     Explanation explain() {
-        Finding silence = health.causes().get(peer.silentPeer().member().id());
+        Finding silence = health.causes().get(peer.id());
         Finding cause = cause(silence);
         PathSide remote = peer.remote();
         Finding skew =
@@ -59,12 +59,9 @@ record Diagnosis(
             steps.addAll(Steps.of(own.node(), CheckResult.of("clock", "the clocks agree", skew)));
         }
         steps.addAll(path.details);
-        steps.add(
-                result(
-                        "tunnel",
-                        peer.isConnected(),
-                        peer.name() + " answers through the tunnel, " + path.text,
-                        peer.name() + " does not answer through the tunnel"));
+        String passed = peer.name() + " answers through the tunnel, " + path.text;
+        String failed = peer.name() + " does not answer through the tunnel";
+        steps.add(result("tunnel", peer.isConnected(), passed, failed));
         if (peer.isConnected()) {
             steps.addAll(throughTunnel());
         }
@@ -87,12 +84,11 @@ record Diagnosis(
 
     /// The command may run on a third node, so "this host" needs a name.
     private String sentence(Finding finding) {
-        return (own.findings().contains(finding)
-                                || (finding.node() == null
-                                        && ProblemCode.FIREWALL_FORCES_RELAY.matches(finding))
-                        ? finding.on(own.node())
-                        : finding)
-                .line();
+        boolean local =
+                own.findings().contains(finding)
+                        || (finding.node() == null
+                                && ProblemCode.FIREWALL_FORCES_RELAY.matches(finding));
+        return (local ? finding.on(own.node()) : finding).line();
     }
 
     private @Nullable Finding cause(@Nullable Finding silence) {
@@ -141,7 +137,7 @@ record Diagnosis(
     ///
     /// @param other the name of the node at the other end
     private List<Step> steps(PathSide side, String other) {
-        Finding silence = health.causes().get(peer.silentPeer().member().id());
+        Finding silence = health.causes().get(peer.id());
         List<Step> steps = new ArrayList<>(side.steps());
         if (silence != null && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(silence)) {
             return steps;
@@ -189,29 +185,19 @@ record Diagnosis(
     private List<Step> throughTunnel() {
         boolean agent = peer.has(Fact.AGENT_REPLY);
         List<Step> steps = new ArrayList<>();
-        steps.add(
-                result(
-                        "agent",
-                        agent,
-                        "the agent of " + peer.name() + " answers",
-                        "the agent of " + peer.name() + " does not answer"));
+        steps.add(answers("agent", "the agent of " + peer.name(), agent));
         if (agent) {
-            steps.add(
-                    result(
-                            "tunnel",
-                            path.large,
-                            "packets of " + path.mtu + " bytes pass",
-                            "packets of " + path.mtu + " bytes are lost"));
+            String packets = "packets of " + path.mtu + " bytes";
+            steps.add(result("tunnel", path.large, packets + " pass", packets + " are lost"));
         }
         if (target != null) {
-            steps.add(
-                    result(
-                            "container",
-                            path.container,
-                            target + " answers",
-                            target + " does not answer"));
+            steps.add(answers("container", target, path.container));
         }
         return steps;
+    }
+
+    private Step answers(String about, String subject, boolean passed) {
+        return result(about, passed, subject + " answers", subject + " does not answer");
     }
 
     private Step result(String about, boolean passed, String good, String bad) {
@@ -221,14 +207,12 @@ record Diagnosis(
     /// Never the cause of an outage: WireGuard only compares a peer's timestamps with each other.
     static @Nullable Finding skew(String peer, long aheadMillis) {
         Duration skew = Duration.ofMillis(aheadMillis).abs();
+        String direction = aheadMillis > 0 ? "ahead of" : "behind";
         return skew.compareTo(MAX_SKEW) <= 0
                 ? null
                 : ProblemCode.CLOCK_SKEW.of(
                         "the clock of %s is %s %s this node's"
-                                .formatted(
-                                        peer,
-                                        length(skew),
-                                        aheadMillis > 0 ? "ahead of" : "behind"),
+                                .formatted(peer, length(skew), direction),
                         "synchronize both with NTP");
     }
 

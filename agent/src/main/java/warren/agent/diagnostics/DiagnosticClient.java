@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -34,10 +33,8 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
     List<Member> connected() {
         Instant now = host.instant();
         return map.get().peers().stream()
-                .filter(
-                        it ->
-                                it.state() == MemberState.ALIVE
-                                        && paths.contact(it.id()).isConnected(now))
+                .filter(it -> it.state() == MemberState.ALIVE)
+                .filter(it -> paths.contact(it.id()).isConnected(now))
                 .toList();
     }
 
@@ -55,26 +52,14 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
 
     /// Asks several members at once. Those that do not answer are missing.
     List<Response> requestAll(List<Member> members, MemberQuestion request, Duration timeout) {
-        List<AsyncResult<Response>> all = new ArrayList<>();
-        for (Member member : members) {
-            all.add(
-                    async(
-                            () -> {
-                                byte[] json = request(member, request, timeout);
-                                return json == null
-                                        ? null
-                                        : new Response(member, new String(json, UTF_8));
-                            }));
-        }
-        AsyncResult.await(host, all, timeout.plusMillis(100));
-        List<Response> responses = new ArrayList<>();
-        for (AsyncResult<Response> each : all) {
-            Response response = each.value();
-            if (response != null) {
-                responses.add(response);
-            }
-        }
-        return responses;
+        List<AsyncResult<Response>> all =
+                members.stream().map(it -> async(() -> response(it, request, timeout))).toList();
+        return AsyncResult.collect(host, all, timeout.plusMillis(100));
+    }
+
+    private @Nullable Response response(Member member, MemberQuestion request, Duration timeout) {
+        byte[] json = request(member, request, timeout);
+        return json == null ? null : new Response(member, new String(json, UTF_8));
     }
 
     /// Whether a datagram of a certain length gets there, and one as long comes back.

@@ -63,7 +63,7 @@ record DiagnosticHandler(
                             new ContainerStatus("", localChecks.hostAddress()).json(), json.length);
             case WHY -> why(request.node(), Objects.requireNonNullElse(target, ""));
             case SIDE -> about == null ? null : localChecks.check(about, addresses(target)).json();
-            case PING -> about == null ? null : ping.ping(name(), about, null).json();
+            case PING -> about == null ? null : ping.ping(about, null).json();
             case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
             case KNOCK -> about == null ? null : testJoinPort(about, NO_NAT.equals(target)).json();
         };

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,7 @@ final class DiagnosticTransport implements AutoCloseable {
     private final Loop loop;
     private final AtomicLong numbers;
     private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
-    private final Map<RequestId, Boolean> inProgress = new ConcurrentHashMap<>();
+    private final Set<RequestId> inProgress = ConcurrentHashMap.newKeySet();
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
     private final OverlaySocket socket;
 
@@ -130,11 +131,9 @@ final class DiagnosticTransport implements AutoCloseable {
         byte[] content = Arrays.copyOfRange(datagram, HEADER, datagram.length);
         if (kind == RESPONSE) {
             responses.computeIfPresent(id, (_, _) -> content);
-        } else if (kind == REQUEST && inProgress.putIfAbsent(id, true) == null) {
-            boolean fair =
-                    inProgress.keySet().stream().filter(it -> it.peer.equals(from)).count()
-                            <= MAX_PER_MEMBER;
-            if (fair && permits.tryAcquire()) {
+        } else if (kind == REQUEST && inProgress.add(id)) {
+            long fromPeer = inProgress.stream().filter(it -> it.peer.equals(from)).count();
+            if (fromPeer <= MAX_PER_MEMBER && permits.tryAcquire()) {
                 host.start("diagnostic", () -> handle(id, content));
             } else {
                 inProgress.remove(id);

@@ -33,7 +33,6 @@ public final class Diagnostics implements AutoCloseable {
     /// For a whole examination by another node.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
-    private final LiveMap map;
     private final DiagnosticTransport transport;
     private final DiagnosticClient client;
 
@@ -56,7 +55,6 @@ public final class Diagnostics implements AutoCloseable {
             Names names,
             Rejoiner rejoiner,
             int tunnelPort) {
-        this.map = map;
         IpAddress own = NodeAddress.of(map.get().cluster().id(), map.get().own().id());
         this.transport = new DiagnosticTransport(host, own, this::handle);
         this.client = new DiagnosticClient(host, map, paths, transport);
@@ -132,7 +130,7 @@ public final class Diagnostics implements AutoCloseable {
         if (target.node() == null) {
             throw new RefusedException(new Problem("that is on the local node", null));
         }
-        return ping.ping(map.get().own().name(), target.node(), target.address());
+        return ping.ping(target.node(), target.address());
     }
 
     /// Checks this machine against the network requirements.

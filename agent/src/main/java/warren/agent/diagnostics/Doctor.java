@@ -76,11 +76,8 @@ record Doctor(
         }
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
             long ahead = side.clockMillis() - host.instant().toEpochMilli();
-            report.add(
-                    CheckResult.of(
-                            "clock",
-                            "in sync with " + side.node(),
-                            Diagnosis.skew(side.node(), ahead)));
+            Finding skew = Diagnosis.skew(side.node(), ahead);
+            report.add(CheckResult.of("clock", "in sync with " + side.node(), skew));
         }
         report.add(nat(map.get()));
         if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
@@ -147,11 +144,8 @@ record Doctor(
                     ProblemCode.VXLAN_BLOCKED.of(
                             "VXLAN to " + name + " is blocked",
                             "open the port between the nodes, or run `warren trust SUBNET --remove`");
-            results.add(
-                    CheckResult.of(
-                            "UDP 4789",
-                            "VXLAN reaches " + name,
-                            isReached(response) ? null : blocked));
+            Finding problem = isReached(response) ? null : blocked;
+            results.add(CheckResult.of("UDP 4789", "VXLAN reaches " + name, problem));
         }
         return results;
     }

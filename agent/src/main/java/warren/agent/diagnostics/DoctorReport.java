@@ -46,12 +46,8 @@ public final class DoctorReport {
             add(CheckResult.passed("nftables", "the kernel and `nft` accept the ruleset"));
             missing.forEach(it -> add(CheckResult.inconclusive("nftables", it.absence())));
         } catch (IOException e) {
-            addTest(
-                    node,
-                    CheckResult.failed(
-                            "nftables",
-                            ProblemCode.RULESET_FAILED,
-                            String.valueOf(e.getMessage())));
+            String reason = String.valueOf(e.getMessage());
+            addTest(node, CheckResult.failed("nftables", ProblemCode.RULESET_FAILED, reason));
         }
     }
 
@@ -61,14 +57,12 @@ public final class DoctorReport {
 
     public Explanation finish(String healthy) {
         List<Step> bad = steps.stream().filter(Step::isBad).toList();
-        String verdict =
-                bad.isEmpty()
-                        ? healthy
-                        : "%s failed. %s: %s"
-                                .formatted(
-                                        bad.size() == 1 ? "1 check" : bad.size() + " checks",
-                                        bad.getFirst().about(),
-                                        bad.getFirst().text());
-        return new Explanation(bad.isEmpty(), verdict, steps, findings);
+        if (bad.isEmpty()) {
+            return new Explanation(true, healthy, steps, findings);
+        }
+        Step first = bad.getFirst();
+        String checks = bad.size() == 1 ? "1 check" : bad.size() + " checks";
+        String verdict = "%s failed. %s: %s".formatted(checks, first.about(), first.text());
+        return new Explanation(false, verdict, steps, findings);
     }
 }

@@ -11,7 +11,6 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 
 /// Finds nodes that are easily confused, and describes them in findings for `status`. Pure.
@@ -32,23 +31,16 @@ public final class DuplicateNodes {
                         .add(member.id());
             }
         }
-        List<Finding> findings = new ArrayList<>();
-        byName.forEach(
-                (name, ids) -> {
-                    if (ids.size() > 1) {
-                        findings.add(duplicate(name, ids));
-                    }
-                });
-        return findings;
+        return byName.entrySet().stream()
+                .filter(each -> each.getValue().size() > 1)
+                .map(each -> duplicate(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private static Finding duplicate(String name, List<NodeId> ids) {
+        String list = String.join(", ", ids.stream().map(NodeId::toString).toList());
         return ProblemCode.DUPLICATE_NAME.of(
-                ids.size()
-                        + " nodes are called "
-                        + name
-                        + ": "
-                        + String.join(", ", ids.stream().map(NodeId::toString).toList()),
+                ids.size() + " nodes are called " + name + ": " + list,
                 "if one is the former identity of a host that joined again, `warren forget` it by ID; otherwise refer to them by ID, or have one leave and join with another --name");
     }
 
@@ -63,15 +55,10 @@ public final class DuplicateNodes {
         }
         for (Member member : view.members()) {
             if (clones.contains(member.id())) {
-                NodeRecord record = member.record();
-                findings.add(
-                        ProblemCode.CLONED_NODE.of(
-                                "two machines run with the identity of node "
-                                        + record.name()
-                                        + " ("
-                                        + record.id()
-                                        + "), a copied disk?",
-                                RESET_CLONE));
+                String cause =
+                        "two machines run with the identity of node %s (%s), a copied disk?"
+                                .formatted(member.record().name(), member.id());
+                findings.add(ProblemCode.CLONED_NODE.of(cause, RESET_CLONE));
             }
         }
         return findings;

@@ -70,7 +70,7 @@ public final class Health {
     }
 
     /// Tests the silent peers again.
-    public Assessment reassess() {
+    Assessment reassess() {
         return assess(_ -> false);
     }
 
@@ -81,7 +81,7 @@ public final class Health {
         List<SilentPeer> named = select(connections);
         List<PeerEvidence> known = new ArrayList<>();
         for (SilentPeer silentPeer : named) {
-            PeerEvidence last = results.get(silentPeer.member().id());
+            PeerEvidence last = results.get(silentPeer.id());
             if (last != null && !last.tested().isBefore(silentPeer.since())) {
                 known.add(last);
             }
@@ -111,7 +111,7 @@ public final class Health {
     /// Selects the peers to test, and discards the results of all others.
     private List<SilentPeer> select(Connections connections) {
         List<SilentPeer> named = connections.silent().reversed().stream().limit(TESTED).toList();
-        results.keySet().retainAll(named.stream().map(each -> each.member().id()).toList());
+        results.keySet().retainAll(named.stream().map(SilentPeer::id).toList());
         answered.keySet().retainAll(results.keySet());
         return named;
     }
@@ -120,7 +120,7 @@ public final class Health {
         List<PeerEvidence> tested = new ArrayList<>();
         List<SilentPeer> untested = new ArrayList<>();
         for (SilentPeer silentPeer : named) {
-            PeerEvidence known = results.get(silentPeer.member().id());
+            PeerEvidence known = results.get(silentPeer.id());
             if (known != null && reusable.test(known)) {
                 tested.add(known);
             } else {
@@ -128,7 +128,7 @@ public final class Health {
             }
         }
         for (PeerEvidence fresh : tester.testAll(untested)) {
-            results.put(fresh.silentPeer().member().id(), fresh);
+            results.put(fresh.id(), fresh);
             noteAnswer(fresh);
             tested.add(fresh);
         }
@@ -138,15 +138,15 @@ public final class Health {
 
     private void noteAnswer(PeerEvidence peer) {
         if (peer.has(PeerEvidence.Fact.AGENT_REPLY)) {
-            answered.put(peer.silentPeer().member().id(), peer.tested());
+            answered.put(peer.id(), peer.tested());
         }
     }
 
     /// Assesses this host and at most one peer, which the caller has tested. Later assessments
     /// reuse that test.
-    public Assessment assessWith(@Nullable PeerEvidence peer) {
+    Assessment assessWith(@Nullable PeerEvidence peer) {
         if (peer != null) {
-            results.replace(peer.silentPeer().member().id(), peer);
+            results.replace(peer.id(), peer);
             noteAnswer(peer);
         }
         Connections connections = connections();
@@ -159,9 +159,7 @@ public final class Health {
 
     private List<String> relayed(Connections connections) {
         Set<NodeId> silent =
-                connections.silent().stream()
-                        .map(each -> each.member().id())
-                        .collect(Collectors.toSet());
+                connections.silent().stream().map(SilentPeer::id).collect(Collectors.toSet());
         return map.get().peers().stream()
                 .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
                 .map(each -> each.record().name())
@@ -170,13 +168,13 @@ public final class Health {
     }
 
     /// The peers that are dead or have stopped answering. Sends nothing.
-    public List<NodeId> silentPeers() {
-        return connections().silent().stream().map(each -> each.member().id()).toList();
+    List<NodeId> silentPeers() {
+        return connections().silent().stream().map(SilentPeer::id).toList();
     }
 
-    public SilentPeer silentPeer(Member peer) {
+    SilentPeer silentPeer(Member peer) {
         return connections().silent().stream()
-                .filter(each -> each.member().id().equals(peer.id()))
+                .filter(each -> each.id().equals(peer.id()))
                 .findFirst()
                 .orElse(new SilentPeer(peer, host.instant()));
     }

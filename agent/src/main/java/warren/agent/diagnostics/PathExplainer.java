@@ -3,7 +3,9 @@ package warren.agent.diagnostics;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -124,14 +126,11 @@ record PathExplainer(
         Assessment assessment = health.assessWith(null);
         List<Finding> local = assessment.findings();
         PathSide side = localChecks.check(null, ends(source, target), local);
-        // Drops at the tunnel's port are not on this path, but they contradict the step.
-        List<Step> steps =
-                side.steps().stream()
-                        .filter(
-                                step ->
-                                        assessment.tolerated().isEmpty()
-                                                || !step.text().equals(Steps.NO_DROPS))
-                        .toList();
+        List<Step> steps = new ArrayList<>(side.steps());
+        if (!assessment.tolerated().isEmpty()) {
+            // Drops at the tunnel's port are not on this path, but they contradict the step.
+            steps.removeIf(step -> step.text().equals(Steps.NO_DROPS));
+        }
         String fine = (target == null ? here : target + " on " + here) + " answers its own node";
         boolean good = side.findings().isEmpty();
         return new Explanation(
@@ -169,14 +168,9 @@ record PathExplainer(
                         || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
                                 && client.echoes(peer, size, REQUEST_TIMEOUT));
         Assessment assessment = health.assessWith(evidence);
-        PathSide side =
-                localChecks.check(
-                        peer,
-                        ends(source, target),
-                        Stream.concat(
-                                        CheckResult.findingsOf(assessment.local()).stream(),
-                                        assessment.tolerated().stream())
-                                .toList());
+        List<Finding> local = new ArrayList<>(CheckResult.findingsOf(assessment.local()));
+        local.addAll(assessment.tolerated());
+        PathSide side = localChecks.check(peer, ends(source, target), local);
         PeerSummary summary = report.peer(peer);
         Diagnosis.Path path =
                 new Diagnosis.Path(
@@ -186,8 +180,7 @@ record PathExplainer(
                         passesLarge,
                         reached,
                         details(peer, summary));
-        return new Diagnosis(
-                        side, evidence, assessment, target == null ? null : target.toString(), path)
+        return new Diagnosis(side, evidence, assessment, Objects.toString(target, null), path)
                 .explain();
     }
 
@@ -240,14 +233,10 @@ record PathExplainer(
     private Step answering(String here, Member peer) {
         PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
+        String from = answering.stream().map(Endpoint::toString).collect(Collectors.joining(", "));
         return answering.isEmpty()
                 ? Step.unknown(
                         here, "endpoints", "no reply from " + peer.record().content().endpoints())
-                : Step.good(
-                        here,
-                        "endpoints",
-                        answering.stream()
-                                .map(Endpoint::toString)
-                                .collect(Collectors.joining(", ", "answers came from ", "")));
+                : Step.good(here, "endpoints", "answers came from " + from);
     }
 }

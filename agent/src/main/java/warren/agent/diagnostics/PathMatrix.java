@@ -53,9 +53,8 @@ record PathMatrix(
             try {
                 MatrixRow row = Message.read(MatrixRow.class, response.json());
                 // The sender decides whose row it is, so that no member can speak for another.
-                rows.add(
-                        new MatrixRow(
-                                response.sender().id().toString(), row.cells(), row.findings()));
+                String sender = response.sender().id().toString();
+                rows.add(new MatrixRow(sender, row.cells(), row.findings()));
             } catch (MalformedJsonException _) {
                 // Counts as no reply: one member must not hide the other rows.
             }
@@ -77,12 +76,8 @@ record PathMatrix(
             if (columns.contains(id.toString())) {
                 Long nanos = latencies.get(id);
                 Long micros = nanos == null ? null : (Long) (nanos / 1000);
-                cells.add(
-                        new MatrixRow.Cell(
-                                id.toString(),
-                                peer.pathText(map.get()),
-                                silent.contains(id),
-                                micros));
+                String path = peer.pathText(map.get());
+                cells.add(new MatrixRow.Cell(id.toString(), path, silent.contains(id), micros));
             }
         }
         return new MatrixRow(localId(), cells, health.assessWith(null).findings());

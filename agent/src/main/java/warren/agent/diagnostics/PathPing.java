@@ -24,17 +24,15 @@ record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient cl
     /// After this many lost ones in all, nothing more is sent.
     private static final int LOST = 2;
 
-    /// @param own this node's name
     /// @param container an address on the peer; null for the peer itself
-    PingReport ping(String own, Member peer, @Nullable IpAddress container) throws IOException {
+    PingReport ping(Member peer, @Nullable IpAddress container) throws IOException {
         PeerSummary summary = report.peer(peer);
         NetworkMap now = map.get();
+        String own = now.own().name();
         String name = peer.record().name();
         List<PingReport.Hop> hops = new ArrayList<>();
-        hops.add(
-                container == null
-                        ? hop(own, name, peer.address())
-                        : hop(own, container.toString(), container));
+        IpAddress address = container == null ? peer.address() : container;
+        hops.add(hop(own, container == null ? name : container.toString(), address));
         Member relay =
                 summary.path() instanceof SelectedPath.Relayed path ? now.member(path.by()) : null;
         if (relay != null) {

@@ -30,8 +30,6 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     static final String RECONNECT =
             "; if all nodes changed address, pipe `warren invite` from another node into `warren join -` on this node";
 
-    private static final int SHORT_ID = 8;
-
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
@@ -50,28 +48,26 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
-                .or(
-                        () ->
-                                peer.has(Fact.AGENT_REPLY)
-                                        ? Optional.empty()
-                                        : Optional.of(
-                                                peer.isConnected()
-                                                        ? agentSilent()
-                                                        : tunnelSilent()));
+                .or(this::fromTests);
+    }
+
+    private Optional<Finding> fromTests() {
+        return peer.has(Fact.AGENT_REPLY)
+                ? Optional.empty()
+                : Optional.of(peer.isConnected() ? agentSilent() : tunnelSilent());
     }
 
     private Optional<Finding> blocking(List<Finding> findings) {
-        return findings.stream()
-                .filter(
-                        each ->
-                                peer.isConnected()
-                                        ? ProblemCode.FIREWALL_DROPS_GOSSIP.matches(each)
-                                                || ProblemCode.GOSSIP_NOT_LISTENING.matches(each)
-                                        : ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL
-                                                || (each.node() != null
-                                                        && ProblemCode.ROUTE_CONFLICT.matches(
-                                                                each)))
-                .findFirst();
+        return findings.stream().filter(this::explainsSilence).findFirst();
+    }
+
+    private boolean explainsSilence(Finding finding) {
+        if (peer.isConnected()) {
+            return ProblemCode.FIREWALL_DROPS_GOSSIP.matches(finding)
+                    || ProblemCode.GOSSIP_NOT_LISTENING.matches(finding);
+        }
+        return ProblemCode.impact(finding) == ProblemCode.Impact.TUNNEL
+                || (finding.node() != null && ProblemCode.ROUTE_CONFLICT.matches(finding));
     }
 
     /// The evidence is a signed record of a node that is alive. The peer may still be elsewhere and
@@ -87,10 +83,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                                 .formatted(
                                         silence(),
                                         successor.name(),
-                                        successor.id().toString().substring(0, SHORT_ID)),
-                        "if the machine was reinstalled or is permanently gone, run `warren forget "
-                                + peer.handle()
-                                + "`"));
+                                        PeerTester.shortId(successor.id())),
+                        "if the machine was reinstalled or is permanently gone, " + runForget()));
     }
 
     private Optional<Finding> membership() {
@@ -175,11 +169,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
             return ProblemCode.PEER_AGENT_DOWN.of(
                     silence() + ": its host is up but refuses connections to Warren",
                     "start its agent with `systemctl start warren`; if that runs, a firewall rejects Warren, so run `warren doctor` there"
-                            + (isGone()
-                                    ? "; if it has left the cluster, run `warren forget "
-                                            + peer.handle()
-                                            + "`"
-                                    : ""));
+                            + (isGone() ? "; if it has left the cluster, " + runForget() : ""));
         }
         return unknown(silence(), "check that its host is running and connected, and ");
     }
@@ -191,11 +181,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
         if (peer.has(Fact.BOTH_BEHIND_NAT)) {
             return ProblemCode.NO_RELAY.of(
                     cause + ": both nodes are behind NAT and no relay connects them",
-                    "set `relay = on` and open "
-                            + relay
-                            + ", or forward "
-                            + port
-                            + " to one of the two");
+                    "set `relay = on` and open %s, or forward %s to one of the two"
+                            .formatted(relay, port));
         }
         Long heard = remote.heardSeconds();
         return heard != null
@@ -206,19 +193,15 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                         "open " + port + " towards this node in any upstream firewalls")
                 : ProblemCode.UDP_BLOCKED.of(
                         cause,
-                        "open "
-                                + port
-                                + " between it and this node in both directions, or "
-                                + relay);
+                        "open %s between it and this node in both directions, or %s"
+                                .formatted(port, relay));
     }
 
     private Finding unresolved(String host) {
         return ProblemCode.ENDPOINT_UNRESOLVED.of(
                 silence() + ", and its host name " + host + " does not resolve on this host",
-                "check the DNS record and this host's resolver with `getent hosts "
-                        + host
-                        + "`"
-                        + forget());
+                "check the DNS record and this host's resolver with `getent hosts %s`%s"
+                        .formatted(host, forget()));
     }
 
     private Finding dropsGossip() {
@@ -245,8 +228,12 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
 
     private String forget() {
         return isGone() && silentFor().compareTo(LONG_SILENCE) >= 0
-                ? "; if it is permanently gone, run `warren forget " + peer.handle() + "`"
+                ? "; if it is permanently gone, " + runForget()
                 : "";
+    }
+
+    private String runForget() {
+        return "run `warren forget " + peer.handle() + "`";
     }
 
     private String silence() {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.PathSide;
@@ -20,7 +21,7 @@ import warren.control.PathSide;
 /// does
 /// @param remote what its agent reports, asked directly or through another member; null if it could
 /// not be asked
-public record PeerEvidence(
+record PeerEvidence(
         SilentPeer silentPeer,
         Instant tested,
         String handle,
@@ -32,7 +33,7 @@ public record PeerEvidence(
         @Nullable NodeRecord successor,
         @Nullable PathSide remote) {
     /// What a test can establish.
-    public enum Fact {
+    enum Fact {
         /// Its kernel answers a ping through the tunnel.
         PING_REPLY,
         /// Its agent answers through the tunnel.
@@ -53,31 +54,35 @@ public record PeerEvidence(
         NO_COMMON_SECRET
     }
 
-    public PeerEvidence {
+    PeerEvidence {
         facts = Set.copyOf(facts);
         unresolved = List.copyOf(unresolved);
     }
 
-    public boolean has(Fact fact) {
+    boolean has(Fact fact) {
         return facts.contains(fact);
     }
 
     /// Whether the tunnel carries packets in both directions.
-    public boolean isConnected() {
+    boolean isConnected() {
         return has(Fact.PING_REPLY) || has(Fact.AGENT_REPLY);
     }
 
     /// Whether anything authenticated has recently come from the peer, by any path.
-    public boolean isRunning() {
+    boolean isRunning() {
         return isConnected() || remote != null || has(Fact.PROBE_REPLY) || has(Fact.STILL_SENDING);
     }
 
-    public String name() {
+    NodeId id() {
+        return silentPeer.id();
+    }
+
+    String name() {
         return silentPeer.member().record().name();
     }
 
     /// The problems that the peer reports about itself.
-    public List<Finding> remoteFindings() {
+    List<Finding> remoteFindings() {
         return remote == null
                 ? List.of()
                 : Steps.findings(remote).stream().map(each -> each.on(name())).toList();

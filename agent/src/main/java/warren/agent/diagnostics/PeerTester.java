@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
+import static warren.agent.diagnostics.PathExplainer.PING_TIMEOUT;
+import static warren.agent.diagnostics.PathExplainer.REQUEST_TIMEOUT;
+
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -12,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.PeerEvidence.Fact;
 import warren.agent.host.Host;
@@ -21,8 +24,8 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
-import warren.agent.member.MembersView;
 import warren.agent.member.Rejoiner;
 import warren.agent.member.SharedAddresses;
 import warren.agent.peer.Contact;
@@ -32,6 +35,7 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
 import warren.control.Finding;
@@ -69,8 +73,7 @@ record PeerTester(
     List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
         List<AsyncResult<PeerEvidence>> all =
                 silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
-        AsyncResult.await(host, all, Duration.ofSeconds(12));
-        return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
+        return AsyncResult.collect(host, all, Duration.ofSeconds(12));
     }
 
     /// @param target a container that the peer should check too
@@ -78,11 +81,7 @@ record PeerTester(
         Member peer = silentPeer.member();
         Set<Fact> facts = ConcurrentHashMap.newKeySet();
         List<AsyncResult<?>> running = new ArrayList<>();
-        running.add(
-                client.async(
-                        () ->
-                                client.echoes(peer, 0, PathExplainer.PING_TIMEOUT)
-                                        && facts.add(Fact.AGENT_REPLY)));
+        running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
         AsyncResult.await(host, running, QUICK);
         AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
         running.add(direct);
@@ -96,11 +95,12 @@ record PeerTester(
         try (Kernel kernel = host.openKernel()) {
 
             if (!facts.contains(Fact.AGENT_REPLY)) {
+                IpAddress address = peer.address();
                 running.add(
-                        client.async(
-                                () ->
-                                        host.isAnswering(peer.address(), PathExplainer.PING_TIMEOUT)
-                                                && facts.add(Fact.PING_REPLY)));
+                        check(
+                                facts,
+                                Fact.PING_REPLY,
+                                () -> host.isAnswering(address, PING_TIMEOUT)));
                 forwarded = client.async(() -> askThroughOthers(peer));
                 running.add(forwarded);
                 probe = paths.test(peer.id());
@@ -124,7 +124,7 @@ record PeerTester(
         } catch (IOException _) {
             // Fewer facts leave the cause unknown.
         }
-        AsyncResult.await(host, running, PathExplainer.REQUEST_TIMEOUT.plus(QUICK));
+        AsyncResult.await(host, running, REQUEST_TIMEOUT.plus(QUICK));
         Boolean replied = probe.get();
         if (replied != null) {
             facts.add(replied ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
@@ -158,8 +158,13 @@ record PeerTester(
                 side == null ? forwarded.value() : side);
     }
 
+    /// Starts a test that adds `fact` if it passes.
+    private AsyncResult<Boolean> check(Set<Fact> facts, Fact fact, BooleanSupplier test) {
+        return client.async(() -> test.getAsBoolean() && facts.add(fact));
+    }
+
     private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
-        return parse(client.request(peer, sideRequest(target), PathExplainer.REQUEST_TIMEOUT));
+        return parse(client.request(peer, sideRequest(target), REQUEST_TIMEOUT));
     }
 
     private @Nullable PathSide askThroughOthers(Member peer) {
@@ -170,16 +175,14 @@ record PeerTester(
                         .toList();
         List<DiagnosticClient.Response> answers =
                 client.requestAll(
-                        others,
-                        sideRequest(null).by(peer.id().toString()),
-                        PathExplainer.REQUEST_TIMEOUT);
+                        others, sideRequest(null).by(peer.id().toString()), REQUEST_TIMEOUT);
         return answers.isEmpty() ? null : parse(answers.getFirst().json());
     }
 
     private MemberQuestion sideRequest(@Nullable IpAddress target) {
         return MemberQuestion.about(
                 MemberQuestion.Ask.SIDE,
-                map.get().view().own().id().toString(),
+                map.get().own().id().toString(),
                 target == null ? null : target.toString());
     }
 
@@ -254,20 +257,14 @@ record PeerTester(
     /// would prove nothing.
     private static List<HostPort> joinAddresses(Member peer, HostNetwork here) {
         NodeContent content = peer.record().content();
-        return Stream.concat(
-                        Stream.of(HostPort.of(peer.address(), content.joinPort())),
-                        Rejoiner.addresses(peer.record()).stream()
-                                .filter(
-                                        each ->
-                                                each.isLiteral()
-                                                        && !here.has(each.address())
-                                                        && !HostNetwork.isLocal(
-                                                                each.address().toInetAddress()))
-                                .filter(
-                                        each ->
-                                                content.relays().isEmpty()
-                                                        || here.isNear(each.address())))
-                .toList();
+        List<HostPort> all =
+                new ArrayList<>(List.of(HostPort.of(peer.address(), content.joinPort())));
+        Rejoiner.addresses(peer.record()).stream()
+                .filter(at -> at.isLiteral() && !here.has(at.address()))
+                .filter(at -> !HostNetwork.isLocal(at.address().toInetAddress()))
+                .filter(at -> content.relays().isEmpty() || here.isNear(at.address()))
+                .forEach(all::add);
+        return all;
     }
 
     private static boolean resolves(String name) {
@@ -290,16 +287,17 @@ record PeerTester(
     }
 
     private String handle(Member peer) {
-        MembersView view = map.get().view();
+        NetworkMap now = map.get();
         String name = peer.record().name();
         boolean shared =
-                view.own().name().equals(name)
-                        || view.members().stream()
-                                .anyMatch(
-                                        each ->
-                                                each.state().isListed()
-                                                        && each.record().name().equals(name)
-                                                        && !each.id().equals(peer.id()));
-        return shared ? peer.id().toString().substring(0, SHORT_ID) : name;
+                now.own().name().equals(name)
+                        || now.peers().stream()
+                                .filter(each -> !each.id().equals(peer.id()))
+                                .anyMatch(each -> each.record().name().equals(name));
+        return shared ? shortId(peer.id()) : name;
+    }
+
+    static String shortId(NodeId id) {
+        return id.toString().substring(0, SHORT_ID);
     }
 }

@@ -4,7 +4,6 @@ package warren.agent.diagnostics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
@@ -75,12 +74,7 @@ record SideChecks(
         List<Finding> found =
                 new ArrayList<>(
                         local.stream()
-                                .filter(
-                                        each ->
-                                                Set.of(
-                                                                ProblemCode.Impact.TUNNEL,
-                                                                ProblemCode.Impact.CONTAINERS)
-                                                        .contains(ProblemCode.impact(each)))
+                                .filter(SideChecks::affectsPaths)
                                 .limit(MAX_FINDINGS)
                                 .toList());
         if (found.stream().allMatch(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)) {
@@ -98,6 +92,11 @@ record SideChecks(
         return found;
     }
 
+    private static boolean affectsPaths(Finding finding) {
+        ProblemCode.Impact impact = ProblemCode.impact(finding);
+        return impact == ProblemCode.Impact.TUNNEL || impact == ProblemCode.Impact.CONTAINERS;
+    }
+
     /// Drops that are not on the path, such as those of DNS queries.
     private static boolean isDrop(Finding finding) {
         return ProblemCode.FIREWALL_DROPS_DNS.matches(finding)
@@ -110,27 +109,20 @@ record SideChecks(
         if (steps.isEmpty() && local.stream().noneMatch(SideChecks::isDrop)) {
             steps.add(Step.good(node, "firewall", Steps.NO_DROPS));
         }
-        routes.stream()
-                .filter(each -> each.finding() == null)
-                .forEach(
-                        each ->
-                                steps.add(
-                                        Step.good(
-                                                node,
-                                                "route",
-                                                each.address + " is reached by " + each.expected)));
+        for (RouteLookup each : routes) {
+            if (each.finding() == null) {
+                steps.add(
+                        Step.good(node, "route", each.address + " is reached by " + each.expected));
+            }
+        }
         if (nat != null) {
             steps.add(Step.good(node, "NAT", nat));
         }
-        containers.stream()
-                .filter(ContainerState::answers)
-                .forEach(
-                        each ->
-                                steps.add(
-                                        Step.good(
-                                                node,
-                                                "container",
-                                                each.title() + " answers its own node")));
+        for (ContainerState each : containers) {
+            if (each.answers) {
+                steps.add(Step.good(node, "container", each.title() + " answers its own node"));
+            }
+        }
         return steps;
     }
 }

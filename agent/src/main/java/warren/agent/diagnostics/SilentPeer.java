@@ -3,8 +3,13 @@ package warren.agent.diagnostics;
 
 import java.time.Instant;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
 
 /// A peer to test.
 ///
 /// @param since when it stopped answering; the present time if that is not known
-public record SilentPeer(Member member, Instant since) {}
+record SilentPeer(Member member, Instant since) {
+    NodeId id() {
+        return member.id();
+    }
+}

@@ -11,10 +11,9 @@ import warren.control.Step;
 
 /// Converts between findings and the steps of an explanation, which are all that older agents
 /// understand.
-public final class Steps {
+final class Steps {
     /// Claims no more than the counters show: they do not cover the ports for joins and relays.
-    public static final String NO_DROPS =
-            "no recent drops of tunnel or container traffic were counted";
+    static final String NO_DROPS = "no recent drops of tunnel or container traffic were counted";
 
     /// Older agents decide by these subjects what a step can explain.
     private static final Map<String, ProblemCode> SUBJECTS =
@@ -34,14 +33,14 @@ public final class Steps {
 
     private Steps() {}
 
-    public static Step of(String node, String about, Finding finding) {
+    static Step of(String node, String about, Finding finding) {
         boolean advisory = ProblemCode.impact(finding) == ProblemCode.Impact.ADVISORY;
         return new Step(
                 node, about, advisory ? Step.State.UNKNOWN : Step.State.BAD, finding.line());
     }
 
     /// A step for a [PathSide].
-    public static Step of(String node, Finding finding) {
+    static Step of(String node, Finding finding) {
         return of(
                 node,
                 SUBJECTS.entrySet().stream()
@@ -59,17 +58,14 @@ public final class Steps {
                 : check.findings().stream().map(each -> of(node, check.about(), each)).toList();
     }
 
-    public static List<Finding> findings(PathSide side) {
+    static List<Finding> findings(PathSide side) {
         return side.findings().isEmpty()
-                ? side.steps().stream()
-                        .filter(Step::isBad)
-                        .map(
-                                step ->
-                                        SUBJECTS.getOrDefault(
-                                                        step.about(), ProblemCode.RECONCILE_FAILED)
-                                                .parse(step.text()))
-                        .toList()
+                ? side.steps().stream().filter(Step::isBad).map(Steps::finding).toList()
                 : side.findings();
+    }
+
+    private static Finding finding(Step bad) {
+        return SUBJECTS.getOrDefault(bad.about(), ProblemCode.RECONCILE_FAILED).parse(bad.text());
     }
 
     /// @param code of the finding if the step is a bad one

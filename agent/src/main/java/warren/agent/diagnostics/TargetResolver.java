@@ -7,9 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
-import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -107,17 +107,15 @@ record TargetResolver(
 
     /// The eviction of the node that once had a name or id; null if there was none.
     @Nullable Eviction eviction(String wanted) {
-        return NameText.spellings(wanted).stream()
-                .flatMap(
-                        name ->
-                                gossip.keyring().evictions().stream()
-                                        .filter(
-                                                each ->
-                                                        name.equalsIgnoreCase(each.name())
-                                                                || name.equalsIgnoreCase(
-                                                                        each.evicted().toString())))
-                .findFirst()
-                .orElse(null);
+        for (String name : NameText.spellings(wanted)) {
+            for (Eviction each : gossip.keyring().evictions()) {
+                if (name.equalsIgnoreCase(each.name())
+                        || name.equalsIgnoreCase(each.evicted().toString())) {
+                    return each;
+                }
+            }
+        }
+        return null;
     }
 
     private static RefusedException notFound(String wanted) {
@@ -144,9 +142,7 @@ record TargetResolver(
     /// Whether an address is the node's inside the tunnel, or one where it is reached outside.
     private boolean isNode(NodeRecord record, IpAddress address) {
         return NodeAddress.of(map.get().cluster().id(), record.id()).equals(address)
-                || record.content().endpoints().stream()
-                        .filter(HostPort::isLiteral)
-                        .anyMatch(each -> each.address().equals(address));
+                || SharedSubnets.addresses(record.content().endpoints()).contains(address);
     }
 
     /// The node that owns a container's address; null if it is this one.

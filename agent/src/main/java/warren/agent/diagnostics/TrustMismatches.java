@@ -43,10 +43,8 @@ public final class TrustMismatches {
     public static @Nullable Finding vxlanBlocked(NetworkMap map, PacketFilter filter) {
         String names =
                 map.peers().stream()
-                        .filter(
-                                peer ->
-                                        peer.state() == MemberState.ALIVE
-                                                && isBlocked(map.paths().paths().get(peer.id())))
+                        .filter(peer -> peer.state() == MemberState.ALIVE)
+                        .filter(peer -> isBlocked(map.paths().paths().get(peer.id())))
                         .map(peer -> peer.record().name())
                         .sorted()
                         .collect(Collectors.joining(", "));
@@ -75,30 +73,21 @@ public final class TrustMismatches {
                 continue;
             }
             for (IpPrefix ours : own) {
-                other.trusted().stream()
-                        .filter(ours::overlaps)
-                        .map(
-                                theirs ->
-                                        "this node trusts "
-                                                + ours
-                                                + ", and "
-                                                + theirs
-                                                + " is trusted")
-                        .forEach(
-                                both ->
-                                        nodes.computeIfAbsent(both, _ -> new ArrayList<>())
-                                                .add(other.name()));
+                for (IpPrefix theirs : other.trusted()) {
+                    if (ours.overlaps(theirs)) {
+                        String both =
+                                "this node trusts " + ours + ", and " + theirs + " is trusted";
+                        nodes.computeIfAbsent(both, _ -> new ArrayList<>()).add(other.name());
+                    }
+                }
             }
         }
-        return nodes.entrySet().stream()
-                .map(
-                        entry ->
-                                ProblemCode.TRUST_MISMATCH.of(
-                                        entry.getKey()
-                                                + " by "
-                                                + String.join(", ", entry.getValue())
-                                                + ": that traffic stays encrypted",
-                                        "trust the same subnet on all nodes of the LAN"))
-                .toList();
+        return nodes.entrySet().stream().map(it -> mismatch(it.getKey(), it.getValue())).toList();
+    }
+
+    private static Finding mismatch(String subnets, List<String> nodes) {
+        return ProblemCode.TRUST_MISMATCH.of(
+                subnets + " by " + String.join(", ", nodes) + ": that traffic stays encrypted",
+                "trust the same subnet on all nodes of the LAN");
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.map.SelectedPath;
+import warren.agent.map.SharedSubnets;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.control.Finding;
@@ -24,8 +25,7 @@ final class UnderlayRoutes {
     static @Nullable Finding problem(
             Kernel kernel, String peer, List<HostPort> advertised, @Nullable SelectedPath selected)
             throws IOException {
-        Set<IpAddress> addresses = new LinkedHashSet<>();
-        advertised.stream().filter(HostPort::isLiteral).forEach(at -> addresses.add(at.address()));
+        Set<IpAddress> addresses = new LinkedHashSet<>(SharedSubnets.addresses(advertised));
         if (selected != null) {
             selected.endpoints().forEach(at -> addresses.add(at.address()));
         }

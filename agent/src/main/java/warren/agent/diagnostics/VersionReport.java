@@ -36,14 +36,10 @@ public final class VersionReport {
         for (Member peer : peers) {
             counts.merge(Objects.requireNonNullElse(peer.record().version(), ""), 1, Integer::sum);
         }
-        return counts.entrySet().stream()
-                .map(
-                        each ->
-                                new VersionCount(
-                                        each.getKey().isEmpty() ? null : each.getKey(),
-                                        each.getValue()))
-                .sorted(Comparator.comparingInt(VersionCount::count).reversed())
-                .toList();
+        List<VersionCount> all = new ArrayList<>();
+        counts.forEach((name, n) -> all.add(new VersionCount(name.isEmpty() ? null : name, n)));
+        all.sort(Comparator.comparingInt(VersionCount::count).reversed());
+        return all;
     }
 
     public static List<Finding> problems(List<Unreadable> inputs, NetworkMap map) {
