@@ -12,7 +12,6 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeId;
 import warren.control.Finding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -48,18 +47,22 @@ public record AddressUse(
             AddressPlan.Conflict conflict,
             Collection<Member> members,
             UnaryOperator<String> title) {
+        Member winner =
+                members.stream()
+                        .filter(it -> it.id().equals(conflict.winner()))
+                        .findFirst()
+                        .orElse(null);
+        // With the id, because two nodes may have the same name.
+        String node =
+                winner == null
+                        ? conflict.winner().toString()
+                        : winner.record().name() + " (" + winner.id() + ")";
         String start =
                 "container "
                         + title.apply(conflict.container())
                         + " has an address conflict: node "
-                        + name(conflict.winner(), members);
-        boolean dead =
-                members.stream()
-                        .anyMatch(
-                                it ->
-                                        it.id().equals(conflict.winner())
-                                                && it.state() == MemberState.DEAD);
-        return dead
+                        + node;
+        return winner != null && winner.state() == MemberState.DEAD
                 ? ProblemCode.ADDRESS_CONFLICT
                         .of(
                                 start + ", which is dead, owns " + conflict.address(),
@@ -68,14 +71,5 @@ public record AddressUse(
                 : ProblemCode.ADDRESS_CONFLICT.of(
                         start + " also uses " + conflict.address(),
                         "detach it and attach it again");
-    }
-
-    /// The node's name, followed by its id because two nodes may have the same name.
-    static String name(NodeId id, Collection<Member> members) {
-        return members.stream()
-                .filter(member -> member.id().equals(id))
-                .findFirst()
-                .map(member -> member.record().name() + " (" + id + ")")
-                .orElse(id.toString());
     }
 }

@@ -81,6 +81,10 @@ public record Container(
 
     /// The host's end of the pair: made of the name's hash, because the kernel allows 15 bytes.
     public String hostInterface() {
+        return hostInterface(name);
+    }
+
+    static String hostInterface(String name) {
         return NodeNetwork.CONTAINER_LINKS + NameHash.of(name, HASH_BYTES);
     }
 }

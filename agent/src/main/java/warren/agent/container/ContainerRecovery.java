@@ -128,13 +128,7 @@ public final class ContainerRecovery {
     private static String names(Set<String> links, @Nullable AddressPlan plan) {
         Map<String, String> byLink = new HashMap<>();
         if (plan != null) {
-            plan.allocations()
-                    .forEach(
-                            (name, address) ->
-                                    byLink.put(
-                                            Container.waiting(name, Path.of("/"), address)
-                                                    .hostInterface(),
-                                            name));
+            plan.allocations().keySet().forEach(it -> byLink.put(Container.hostInterface(it), it));
         }
         return NameList.of(
                 links.stream().map(link -> byLink.getOrDefault(link, link)).toList(), NAMES_SHOWN);

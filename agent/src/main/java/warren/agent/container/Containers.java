@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -102,12 +103,7 @@ public final class Containers {
         for (Container container : attached.values()) {
             any |= plan.adopt(container.name(), container.address());
         }
-        for (String name : List.copyOf(plan.allocations().keySet())) {
-            if (Container.isName(name) && !attached.containsKey(name)) {
-                any |= plan.release(name);
-            }
-        }
-        if (any) {
+        if (releaseUnattached(List.copyOf(plan.allocations().keySet())) || any) {
             savePlan();
         }
     }
@@ -178,18 +174,14 @@ public final class Containers {
     /// reason.
     private void releaseForgotten(long nowNanos) {
         reserved.keySet().removeAll(attached.keySet());
-        reserved.entrySet()
-                .removeIf(
-                        entry -> {
-                            boolean over = nowNanos - entry.getValue() >= RESERVED_NANOS;
-                            if (over && plan.release(entry.getKey())) {
-                                LOG.log(
-                                        Level.INFO,
-                                        "leaked address freed name={0}",
-                                        entry.getKey());
-                            }
-                            return over;
-                        });
+        for (String name : List.copyOf(reserved.keySet())) {
+            if (nowNanos - Objects.requireNonNull(reserved.get(name)) >= RESERVED_NANOS) {
+                reserved.remove(name);
+                if (plan.release(name)) {
+                    LOG.log(Level.INFO, "leaked address freed name={0}", name);
+                }
+            }
+        }
     }
 
     /// Checks that a container may be attached, and reserves an address for it.
@@ -319,10 +311,7 @@ public final class Containers {
             throw new RefusedException(new Problem("no address is reserved for " + name, null));
         }
         Container present = attached.get(name);
-        if (present != null) {
-            return present;
-        }
-        return add(Container.waiting(name, netns, address), mtu);
+        return present != null ? present : add(Container.waiting(name, netns, address), mtu);
     }
 
     /// Replaces the DNS names of the containers with these keys, in memory. May be called from any
@@ -352,26 +341,14 @@ public final class Containers {
                 namespace.equals(present.namespace())
                         && (wanted == null || wanted.contains(present.address()));
         if (!same) {
-            throw new RefusedException(
-                    new Problem(
-                            "container "
-                                    + present.name()
-                                    + " is attached with "
-                                    + present.address(),
-                            "detach it first"));
+            throw attachedOtherwise(present, "with " + present.address());
         }
     }
 
-    private static void requireSame(Container present, String ifname) throws RefusedException {
-        if (!present.interfaceName().equals(ifname)) {
-            throw new RefusedException(
-                    new Problem(
-                            "container "
-                                    + present.name()
-                                    + " is attached by its interface "
-                                    + present.interfaceName(),
-                            "detach it first"));
-        }
+    private static RefusedException attachedOtherwise(Container present, String how) {
+        return new RefusedException(
+                new Problem(
+                        "container " + present.name() + " is attached " + how, "detach it first"));
     }
 
     /// Attaches a container with its reserved address. If that fails, the address is freed. Refuses
@@ -388,7 +365,9 @@ public final class Containers {
         Container present = attached.get(name);
         if (present != null) {
             requireSame(present, namespace, IpPrefix.of(address));
-            requireSame(present, ifname);
+            if (!present.interfaceName().equals(ifname)) {
+                throw attachedOtherwise(present, "by its interface " + present.interfaceName());
+            }
             return present;
         }
         return add(new Container(name, names, netns, namespace, address, ifname), mtu);
@@ -398,7 +377,7 @@ public final class Containers {
         try {
             plug(container, mtu);
             attached.put(container.name(), container);
-            file.save(attached.values());
+            save();
         } catch (IOException e) {
             attached.remove(container.name());
             giveUp(container, e);
@@ -475,21 +454,22 @@ public final class Containers {
             }
         } finally {
             if (!detached.isEmpty()) {
-                file.save(attached.values());
+                save();
                 leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
             }
-            releaseDetached(names);
+            if (releaseUnattached(names)) {
+                savePlan();
+            }
         }
     }
 
-    private void releaseDetached(List<String> names) throws IOException {
+    /// Skips the addresses that an engine holds. Returns whether the plan has changed.
+    private boolean releaseUnattached(List<String> names) {
         boolean any = false;
         for (String name : names) {
             any |= Container.isName(name) && !attached.containsKey(name) && plan.release(name);
         }
-        if (any) {
-            savePlan();
-        }
+        return any;
     }
 
     /// Detaches containers whose namespace is gone, and gives containers that lost their interface
@@ -528,17 +508,17 @@ public final class Containers {
 
     /// Changes the MTU of every container.
     public void resize(int mtu) {
-        List<Container> failed = new ArrayList<>();
+        int failed = 0;
         for (Container container : attached.values()) {
             try {
                 attacher.resize(container, mtu);
             } catch (IOException _) {
                 // Its namespace is going away; the next sweep detaches it.
-                failed.add(container);
+                failed++;
             }
         }
-        if (!failed.isEmpty()) {
-            LOG.log(Level.DEBUG, "containers not resized count={0}", failed.size());
+        if (failed > 0) {
+            LOG.log(Level.DEBUG, "containers not resized count={0}", failed);
         }
     }
 

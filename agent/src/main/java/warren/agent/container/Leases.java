@@ -14,6 +14,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
@@ -33,14 +34,10 @@ final class Leases {
         try {
             byte[] saved = directory.read(NodeFiles.LEASES);
             if (saved != null) {
-                JsonMapper.shared()
-                        .readTree(saved)
-                        .forEachEntry(
-                                (address, owner) ->
-                                        leases.add(
-                                                new Lease(
-                                                        IpAddress.parse(address),
-                                                        owner.stringValue(""))));
+                for (var each : JsonMapper.shared().readTree(saved).properties()) {
+                    IpAddress address = IpAddress.parse(each.getKey());
+                    leases.add(new Lease(address, each.getValue().stringValue("")));
+                }
             }
         } catch (IOException | JacksonException | IllegalArgumentException e) {
             LOG.log(Level.WARNING, "cannot read address leases reason={0}", e.getMessage());
@@ -66,12 +63,10 @@ final class Leases {
     private void add(Container container) {
         IpAddress address = container.address();
         String owner = container.isUnnamed() ? "" : container.title();
+        ContainerNetwork on = network.around(address);
+        leases.removeIf(old -> old.address().equals(address));
         leases.removeIf(
-                old ->
-                        old.address().equals(address)
-                                || (old.owner().equals(owner)
-                                        && network.around(old.address())
-                                                .equals(network.around(address))));
+                old -> old.owner().equals(owner) && network.around(old.address()).equals(on));
         leases.add(new Lease(address, owner));
         if (leases.size() > LIMIT) {
             leases.removeFirst();

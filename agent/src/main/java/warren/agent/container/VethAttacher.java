@@ -173,14 +173,16 @@ public final class VethAttacher implements Attacher {
     /// Whether the container has a default route, IPv4 or IPv6. If so it keeps it, for both
     /// families.
     private static boolean hasDefaultRoute(Rtnetlink inside) throws IOException {
+        return routes(inside).stream()
+                .anyMatch(it -> it.type() == Route.Type.UNICAST && it.destination().length() == 0);
+    }
+
+    private static List<Route> routes(Rtnetlink inside) throws IOException {
+        List<Route> all = new ArrayList<>();
         for (Family family : Family.values()) {
-            for (Route route : inside.routes(RouteFilter.all(family))) {
-                if (route.type() == Route.Type.UNICAST && route.destination().length() == 0) {
-                    return true;
-                }
-            }
+            all.addAll(inside.routes(RouteFilter.all(family)));
         }
-        return false;
+        return all;
     }
 
     private static Route byGateway(IpPrefix destination, Link link) {
@@ -240,10 +242,7 @@ public final class VethAttacher implements Attacher {
                             .filter(assigned -> assigned.link() == link.index())
                             .map(AssignedAddress::address)
                             .toList();
-            List<Route> routes = new ArrayList<>();
-            for (Family family : Family.values()) {
-                routes.addAll(inside.routes(RouteFilter.all(family)));
-            }
+            List<Route> routes = routes(inside);
             routes.removeIf(route -> route.link() != link.index() || route.gateway() == null);
             return new ContainerLink(
                     end.name(),

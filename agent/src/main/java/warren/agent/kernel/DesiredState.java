@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import warren.linux.route.AssignedAddress;
+import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpPrefix;
@@ -48,6 +49,14 @@ public record DesiredState(
         final List<AssignedAddress> addresses = new ArrayList<>();
         final List<Route> routes = new ArrayList<>();
         final List<VxlanPeer> peers = new ArrayList<>();
+
+        void link(Link link, int mtu) {
+            links.add(new DesiredLink(link.index(), mtu));
+        }
+
+        void set(LinkSetting setting, Link link, int value) {
+            settings.add(new Setting(setting, link.name(), value));
+        }
 
         /// Of two routes with the same destination and metric, keeps the later one. The kernel
         /// holds only one, so each pass would replace one with the other.

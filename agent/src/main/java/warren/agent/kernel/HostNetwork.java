@@ -115,8 +115,8 @@ public final class HostNetwork {
                         && !hasDefaultRoute(link.index())
                         && snapshot.links().stream()
                                 .filter(port -> port.master() == link.index())
-                                .allMatch(
-                                        port -> INNER_KINDS.contains(String.valueOf(port.kind()))));
+                                .map(port -> String.valueOf(port.kind()))
+                                .allMatch(INNER_KINDS::contains));
     }
 
     /// Whether a firewall rule can match this interface name. nft has no escape for quotes, and
@@ -134,7 +134,7 @@ public final class HostNetwork {
     }
 
     /// Links to the outside, by name, including those of other VPNs.
-    public List<String> uplinks() {
+    List<String> uplinks() {
         return snapshot.links().stream()
                 .filter(link -> (isUnderlay(link) || isOtherVpn(link)) && link.master() == 0)
                 .map(Link::name)
@@ -175,8 +175,12 @@ public final class HostNetwork {
 
     /// The MTU of the route to an address.
     public int mtuTo(IpAddress address) {
-        Integer mtu = mtu(address);
-        return mtu == null ? mtuOfLinks() : mtu;
+        Route route = route(address);
+        if (route != null && route.mtu() > 0) {
+            return route.mtu();
+        }
+        Link link = route == null ? null : snapshot.link(route.link());
+        return link == null ? mtuOfLinks() : link.mtu();
     }
 
     /// The MTU of the narrowest link. Used while no peer's address is known.
@@ -196,18 +200,6 @@ public final class HostNetwork {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-    }
-
-    private @Nullable Integer mtu(IpAddress address) {
-        Route route = route(address);
-        if (route == null) {
-            return null;
-        }
-        if (route.mtu() > 0) {
-            return route.mtu();
-        }
-        Link link = snapshot.link(route.link());
-        return link == null ? null : (Integer) link.mtu();
     }
 
     /// The main table's route to an address: the longest prefix, then the smallest metric.
@@ -257,10 +249,8 @@ public final class HostNetwork {
         return route.table() == RtnetlinkConstants.RT_TABLE_MAIN
                 || route.table() == RtnetlinkConstants.RT_TABLE_LOCAL
                 || snapshot.rules().stream()
-                        .anyMatch(
-                                rule ->
-                                        rule.action() == Rule.Action.LOOKUP
-                                                && rule.table() == route.table());
+                        .filter(rule -> rule.action() == Rule.Action.LOOKUP)
+                        .anyMatch(rule -> rule.table() == route.table());
     }
 
     boolean isOnOurLink(Route route) {

@@ -130,7 +130,7 @@ public final class KernelPlan {
         Set<RouteKey> wanted =
                 desired.routes().stream().map(RouteKey::of).collect(Collectors.toSet());
         for (Route route : actual.routes()) {
-            if (!isOurs(route.protocol())) {
+            if (route.protocol() != RtnetlinkConstants.RTPROT_WARREN) {
                 continue;
             }
             present.put(RouteKey.of(route), RouteValue.of(route));
@@ -173,10 +173,6 @@ public final class KernelPlan {
                 changes.add(new Change.DeletePeer(peer));
             }
         }
-    }
-
-    private static boolean isOurs(int protocol) {
-        return protocol == RtnetlinkConstants.RTPROT_WARREN;
     }
 
     private record AddressKey(int link, IpAddress address, int prefixLength) {

@@ -148,22 +148,21 @@ public record NodeNetwork(
     }
 
     private void tunnelLink(DesiredState.Builder desired) {
-        desired.links.add(new DesiredState.DesiredLink(tunnel.index(), mtu));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, tunnel.name(), 0));
+        desired.link(tunnel, mtu);
+        desired.set(LinkSetting.IPV6_DISABLE, tunnel, 0);
         desired.addresses.add(address(tunnel, nodeAddress));
         hostAddresses.forEach(host -> desired.addresses.add(address(tunnel, host)));
         desired.routes.add(route(nodes, tunnel.index(), nodeAddress, 0));
     }
 
     private void vxlanLink(DesiredState.Builder desired, Link link) {
-        desired.links.add(new DesiredState.DesiredLink(link.index(), mtu));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, link.name(), 0));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_ACCEPT_RA, link.name(), 0));
+        desired.link(link, mtu);
+        desired.set(LinkSetting.IPV6_DISABLE, link, 0);
+        desired.set(LinkSetting.IPV6_ACCEPT_RA, link, 0);
         // Each direction selects VXLAN or the tunnel separately, so a strict reverse path filter
         // would drop replies. The loose one also drops them on a link without an IPv4 address.
-        desired.settings.add(
-                new DesiredState.Setting(LinkSetting.IPV4_RP_FILTER, tunnel.name(), 2));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_RP_FILTER, link.name(), 2));
+        desired.set(LinkSetting.IPV4_RP_FILTER, tunnel, 2);
+        desired.set(LinkSetting.IPV4_RP_FILTER, link, 2);
         hostAddresses.stream()
                 .filter(IpAddress::isV4)
                 .forEach(host -> desired.addresses.add(address(link, host)));
@@ -172,17 +171,17 @@ public record NodeNetwork(
     /// IPv4 forwards by the link a packet came in by, IPv6 only where `all` says so too: see
     /// [Forwarding].
     private static void forwarding(DesiredState.Builder desired, Link link) {
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_FORWARDING, link.name(), 1));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, link.name(), 1));
+        desired.set(LinkSetting.IPV6_FORWARDING, link, 1);
+        desired.set(LinkSetting.IPV4_FORWARDING, link, 1);
     }
 
     private void container(DesiredState.Builder desired, Port port) {
         Link host = port.host();
-        desired.links.add(new DesiredState.DesiredLink(host.index(), mtu));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_DISABLE, host.name(), 0));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_ACCEPT_RA, host.name(), 0));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, host.name(), 1));
-        desired.settings.add(new DesiredState.Setting(LinkSetting.IPV6_FORWARDING, host.name(), 1));
+        desired.link(host, mtu);
+        desired.set(LinkSetting.IPV6_DISABLE, host, 0);
+        desired.set(LinkSetting.IPV6_ACCEPT_RA, host, 0);
+        desired.set(LinkSetting.IPV4_FORWARDING, host, 1);
+        desired.set(LinkSetting.IPV6_FORWARDING, host, 1);
         Set<IpAddress> gateways = new LinkedHashSet<>(List.of(GATEWAY_IPV4, GATEWAY_IPV6));
         gateways.addAll(port.gateways());
         for (IpAddress gateway : gateways) {

@@ -56,10 +56,8 @@ public final class PolicyRules {
         // A rule that names overlay addresses is deliberate, and no reason to add one.
         List<RuleEntry> wider =
                 actual.stream()
-                        .filter(
-                                entry ->
-                                        entry.destination().contains(prefix)
-                                                && !entry.destination().equals(prefix))
+                        .filter(entry -> entry.destination().contains(prefix))
+                        .filter(entry -> !entry.destination().equals(prefix))
                         .toList();
         // Ahead of the local table, the rule would route this node's own addresses away.
         int local =

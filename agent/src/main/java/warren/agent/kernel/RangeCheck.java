@@ -72,12 +72,8 @@ public record RangeCheck(
                                 ? "SSH connection"
                                 : "TCP connection on local port " + each.localPort();
                 return new Problem(
-                        subject
-                                + " contains "
-                                + each.remote()
-                                + ", whose "
-                                + kind
-                                + " would be cut",
+                        "%s contains %s, whose %s would be cut"
+                                .formatted(subject, each.remote(), kind),
                         "close it and use an address outside that range, or " + alternative);
             }
         }
@@ -99,13 +95,14 @@ public record RangeCheck(
                 return "this host's gateway " + gateway;
             }
         }
-        return Stream.concat(
-                        host.ownAddresses().stream()
-                                .filter(range::contains)
-                                .map(own -> "this host's address " + own),
-                        dnsServers.stream()
-                                .filter(range::contains)
-                                .map(server -> "this host's DNS server " + server))
+        for (IpAddress own : host.ownAddresses()) {
+            if (range.contains(own)) {
+                return "this host's address " + own;
+            }
+        }
+        return dnsServers.stream()
+                .filter(range::contains)
+                .map(server -> "this host's DNS server " + server)
                 .findFirst()
                 .orElse(null);
     }

@@ -143,15 +143,11 @@ public final class RouteChecks {
                         .filter(entry -> REJECTING_RULES.contains(entry.rule().action()))
                         .filter(entry -> entry.destination().contains(address))
                         .max(Comparator.comparing(entry -> entry.destination().length()));
-        culprit.ifPresent(
-                entry ->
-                        reportConflict(
-                                "the routing rule with priority "
-                                        + entry.rule().priority()
-                                        + " rejects overlay traffic in "
-                                        + prefix,
-                                "remove it",
-                                IpCommands.delete(entry)));
+        if (culprit.isPresent()) {
+            String rule = "the routing rule with priority " + culprit.get().rule().priority();
+            String command = IpCommands.delete(culprit.get());
+            reportConflict(rule + " rejects overlay traffic in " + prefix, "remove it", command);
+        }
     }
 
     private void reportConflict(String cause, String remedy, String command) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.map;
 
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +23,15 @@ public record LocalNat(Endpoint outside, boolean symmetric, boolean advertised) 
     /// @param denied whether another one does see such an address
     /// @return null if there is no NAT
     public static @Nullable LocalNat of(List<Endpoint> seen, boolean denied, boolean advertised) {
-        Map<Endpoint, Integer> votes = new HashMap<>();
-        seen.forEach(each -> votes.merge(each, 1, Integer::sum));
-        Endpoint best = null;
-        int most = 0;
-        for (Endpoint each : seen) {
-            int count = votes.getOrDefault(each, 0);
-            if (count > most) {
-                most = count;
-                best = each;
-            }
+        if (seen.isEmpty()) {
+            return null;
         }
+        Map<Endpoint, Integer> votes = new LinkedHashMap<>(); // the first wins a tie
+        seen.forEach(each -> votes.merge(each, 1, Integer::sum));
+        var best = Collections.max(votes.entrySet(), Map.Entry.comparingByValue());
         long ports = votes.keySet().stream().filter(each -> each.address().isV4()).count();
-        return best == null || (most == 1 && denied)
+        return best.getValue() == 1 && denied
                 ? null
-                : new LocalNat(best, ports > 1, advertised);
+                : new LocalNat(best.getKey(), ports > 1, advertised);
     }
 }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import warren.agent.container.Container;
 import warren.agent.map.NetworkMap;
 import warren.cluster.network.NetworkEntry;
@@ -39,24 +38,17 @@ final class ContainerList {
     List<ClusterContainer> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
         List<ClusterContainer> all = new ArrayList<>();
         for (Container container : local.containers().values()) {
-            all.add(
-                    entry(
-                            container.isUnnamed() ? "" : container.title(),
-                            map.own(),
-                            container.address(),
-                            state(
-                                    local.starting().contains(container.address()),
-                                    container.names().healthy())));
+            String name = container.isUnnamed() ? "" : container.title();
+            IpAddress address = container.address();
+            String state = state(local.starting().contains(address), container.names().healthy());
+            all.add(entry(name, map.own(), address, state));
         }
 
         for (Member peer : map.peers()) {
-            Map<IpAddress, List<String>> byAddress =
-                    published.getOrDefault(peer.id(), List.of()).stream()
-                            .collect(
-                                    Collectors.groupingBy(
-                                            NamedAddress::address,
-                                            Collectors.mapping(
-                                                    NamedAddress::name, Collectors.toList())));
+            Map<IpAddress, List<String>> byAddress = new HashMap<>();
+            for (NamedAddress each : published.getOrDefault(peer.id(), List.of())) {
+                byAddress.computeIfAbsent(each.address(), _ -> new ArrayList<>()).add(each.name());
+            }
             byAddress.forEach(
                     (address, names) -> {
                         if (peer.id().equals(map.owner(address))
@@ -78,15 +70,11 @@ final class ContainerList {
     }
 
     private ClusterContainer remote(Member peer, IpAddress address, List<String> names) {
-        String state =
-                state(
-                        names.contains(NameEncoding.STARTING),
-                        !names.contains(NameEncoding.UNHEALTHY));
+        boolean healthy = !names.contains(NameEncoding.UNHEALTHY);
+        String state = state(names.contains(NameEncoding.STARTING), healthy);
+        String name = Objects.requireNonNullElse(NameEncoding.title(names), "");
         return entry(
-                Objects.requireNonNullElse(NameEncoding.title(names), ""),
-                peer.record(),
-                address,
-                peer.state() == MemberState.DEAD ? "unknown" : state);
+                name, peer.record(), address, peer.state() == MemberState.DEAD ? "unknown" : state);
     }
 
     private static String state(boolean starting, boolean healthy) {

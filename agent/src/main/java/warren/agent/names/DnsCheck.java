@@ -67,12 +67,8 @@ record DnsCheck(DnsListeners listeners) {
         String name = hasName ? own : Names.DOMAIN;
         for (boolean tcp : new boolean[] {false, true}) {
             String failed =
-                    "container "
-                            + container.title()
-                            + " cannot resolve "
-                            + name
-                            + " over "
-                            + (tcp ? "TCP" : "UDP");
+                    "container %s cannot resolve %s over %s"
+                            .formatted(container.title(), name, tcp ? "TCP" : "UDP");
             try {
                 byte[] response =
                         listeners.queryFrom(container, DnsQuery.of(name, DnsQuery.A, tcp));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.names;
 
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 
@@ -15,25 +16,21 @@ final class ReverseName {
     ///
     /// @param name in lower case
     static @Nullable IpAddress parse(String name) {
-        byte[] bytes;
-        if (name.matches(V4)) {
-            String[] parts = name.split("[.]", -1);
-            bytes = new byte[4];
-            for (int i = 0; i < 4; i++) {
-                int part = Integer.parseInt(parts[3 - i]);
-                if (part > 255) {
-                    return null;
-                }
-                bytes[i] = (byte) part;
-            }
-        } else if (name.matches(V6)) {
-            bytes = new byte[16];
-            for (int i = 0; i < 32; i++) { // the last digit comes first
-                int digit = Character.digit(name.charAt(2 * (31 - i)), 16);
-                bytes[i / 2] |= (byte) (i % 2 == 0 ? digit << 4 : digit);
-            }
-        } else {
+        if (name.matches(V6)) {
+            String digits = name.replace(".ip6.arpa", "").replace(".", "");
+            return IpAddress.of(HexFormat.of().parseHex(new StringBuilder(digits).reverse()));
+        }
+        if (!name.matches(V4)) {
             return null;
+        }
+        String[] parts = name.split("[.]", -1);
+        byte[] bytes = new byte[4];
+        for (int i = 0; i < 4; i++) {
+            int part = Integer.parseInt(parts[3 - i]);
+            if (part > 255) {
+                return null;
+            }
+            bytes[i] = (byte) part;
         }
         return IpAddress.of(bytes);
     }

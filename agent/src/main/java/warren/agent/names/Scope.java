@@ -20,7 +20,12 @@ import warren.net.IpAddress;
 record Scope(List<Network> networks) {
     /// @param names the client's own on that network
     /// @param isDocker whether Docker attached the client
-    record Network(Predicate<ContainerNetwork> matches, ContainerNames names, boolean isDocker) {}
+    record Network(Predicate<ContainerNetwork> matches, ContainerNames names, boolean isDocker) {
+        static Network of(OverlayNetwork overlay, Container client) {
+            ContainerNetwork own = overlay.around(client.address());
+            return new Network(own::equals, client.names(), client.namespace() == null);
+        }
+    }
 
     private static final ContainerNames NO_NAMES = ContainerNames.of("");
 
@@ -36,12 +41,7 @@ record Scope(List<Network> networks) {
         return new Scope(
                 attachments
                         .sorted(Comparator.comparing(it -> it.names().network()))
-                        .map(
-                                it ->
-                                        new Network(
-                                                overlay.around(it.address())::equals,
-                                                it.names(),
-                                                it.namespace() == null))
+                        .map(it -> Network.of(overlay, it))
                         .toList());
     }
 

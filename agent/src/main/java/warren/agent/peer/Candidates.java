@@ -15,23 +15,13 @@ import warren.net.IpPrefix;
 
 /// Orders the endpoints at which a peer may be reached. Pure, except that it looks up DNS
 /// names.
-public final class Candidates {
-    private final EndpointNames names;
-    private final HostNetwork underlay;
-    private final List<IpPrefix> overlay;
-
-    /// @param overlay prefixes within the tunnel: never an endpoint, or the tunnel would carry
-    ///     itself
-    public Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> overlay) {
-        this.names = names;
-        this.underlay = underlay;
-        this.overlay = List.copyOf(overlay);
-    }
+///
+/// @param overlay prefixes within the tunnel: never an endpoint, or the tunnel would carry itself
+record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> overlay) {
 
     /// What a node announced and where it was seen, best first: seen and announced, on a link of
     /// ours, in the order announced. Where it was seen alone comes last, since a NAT may be there.
-    public List<Endpoint> of(
-            List<HostPort> announced, @Nullable IpAddress observed, long nowNanos) {
+    List<Endpoint> of(List<HostPort> announced, @Nullable IpAddress observed, long nowNanos) {
         Set<Endpoint> all = new LinkedHashSet<>();
         for (HostPort each : announced) {
             for (IpAddress address : addresses(each, nowNanos)) {

@@ -14,7 +14,7 @@ import warren.net.IpAddress;
 
 /// Addresses of DNS names without waiting for them: an unknown name is looked up in the background,
 /// and known to the next who asks. Thread-safe.
-public final class EndpointNames {
+final class EndpointNames {
     /// Long enough to ask little, short enough to follow a host that moves.
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -37,7 +37,7 @@ public final class EndpointNames {
     private final ThreadPoolExecutor resolvers;
 
     /// @param onChange called on any thread when a name has got other addresses
-    public EndpointNames(Runnable onChange) {
+    EndpointNames(Runnable onChange) {
         this.onChange = onChange;
         this.resolvers =
                 new ThreadPoolExecutor(
@@ -51,18 +51,14 @@ public final class EndpointNames {
     }
 
     /// What the name resolved to last; empty while that is not known.
-    public List<IpAddress> addresses(String name, long nowNanos) {
+    List<IpAddress> addresses(String name, long nowNanos) {
         Entry entry = known.get(name);
-        if (entry == null || nowNanos - entry.askedNanos() > KEEP_NANOS) {
-            List<IpAddress> last = entry == null ? List.of() : entry.addresses();
-            if (entry == null && isFull(nowNanos)) {
-                return last;
-            }
+        List<IpAddress> last = entry == null ? List.of() : entry.addresses();
+        if (entry == null ? !isFull(nowNanos) : nowNanos - entry.askedNanos() > KEEP_NANOS) {
             known.put(name, new Entry(last, nowNanos));
             resolvers.execute(() -> ask(name, last, nowNanos));
-            return last;
         }
-        return entry.addresses();
+        return last;
     }
 
     /// Forgets what nobody asks for any more where there is no room.

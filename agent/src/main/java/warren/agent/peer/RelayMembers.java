@@ -61,12 +61,8 @@ final class RelayMembers {
             Endpoint at = UapiValue.endpoint(line.substring(space + 1));
             if (space > 0 && at != null) {
                 PublicKey listed = PublicKey.ofBase64(line.substring(0, space));
-                inherited.add(
-                        new Entry(
-                                listed,
-                                rotated.getOrDefault(listed, List.of(listed)),
-                                at,
-                                nowNanos));
+                List<PublicKey> keys = rotated.getOrDefault(listed, List.of(listed));
+                inherited.add(new Entry(listed, keys, at, nowNanos));
                 unsaved = true; // the limit may have changed
             }
         }
@@ -89,10 +85,8 @@ final class RelayMembers {
             members.values().removeIf(each -> each.isAt(at)); // a NAT has reassigned the port
             unsaved = true;
         }
-        members.put(
-                member,
-                new Entry(
-                        before == null ? keys.current() : before.listed, keys.all(), at, nowNanos));
+        PublicKey listed = before == null ? keys.current() : before.listed;
+        members.put(member, new Entry(listed, keys.all(), at, nowNanos));
     }
 
     /// Follows key changes, and removes members that are no longer peers or have stopped

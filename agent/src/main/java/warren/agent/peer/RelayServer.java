@@ -15,26 +15,23 @@ record RelayServer(
     void receive(Endpoint from, Prober.Received received) {
         NodeId id = received.peer().id();
         Probe probe = received.probe();
+        ProbeSession session = received.session();
         Probe request = null;
         if (probe.seen() != null) {
             request = registrar.proven(id, from, probe.counter());
-        } else if (!received.session().isNew(probe)) {
+        } else if (!session.isNew(probe)) {
             return;
         } else if (registrar.isListed(id, from)) {
             request = probe;
         } else {
             long counter = prober.nextCounter();
             if (registrar.challenge(id, from, probe, counter)) {
-                socket.send(
-                        from,
-                        new Probe(Probe.LENGTH, counter, null).seal(received.session().key()));
+                socket.send(from, new Probe(Probe.LENGTH, counter, null).seal(session.key()));
             }
         }
         if (request != null && registrar.admit(id, from)) {
             socket.send(
-                    from,
-                    new Probe(request.size(), request.counter(), from)
-                            .seal(received.session().key()));
+                    from, new Probe(request.size(), request.counter(), from).seal(session.key()));
         }
     }
 

@@ -10,13 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 
 /// Keeps this node known at relays, and notices which of them answer. Pure: time is a parameter.
-public final class Relays {
+final class Relays {
     /// Shorter than the 30 s after which common NATs forget a UDP mapping.
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
 
@@ -50,19 +49,19 @@ public final class Relays {
     /// Sets at which relays this node is to be known.
     ///
     /// @param reached where those are that this node reaches now
-    public void want(Set<NodeId> wanted, Map<NodeId, Endpoint> reached, long nowNanos) {
+    void want(Set<NodeId> wanted, Map<NodeId, Endpoint> reached, long nowNanos) {
         entries.keySet().retainAll(wanted);
         reached.forEach(
                 (id, at) -> {
-                    Entry entry = entries.computeIfAbsent(id, _ -> new Entry(at, nowNanos));
-                    if (!entry.at.equals(at)) {
+                    Entry entry = entries.get(id);
+                    if (entry == null || !entry.at.equals(at)) {
                         entries.put(id, new Entry(at, nowNanos));
                     }
                 });
     }
 
     /// Sets through which relays packets go now. They are asked more often.
-    public void use(Set<Endpoint> inUse, long nowNanos) {
+    void use(Set<Endpoint> inUse, long nowNanos) {
         for (Entry entry : entries.values()) {
             boolean before = entry.busy;
             entry.busy = inUse.contains(entry.at);
@@ -73,12 +72,12 @@ public final class Relays {
     }
 
     /// Asks all relays at once: this node has moved, and they do not know where to.
-    public void remind(long nowNanos) {
+    void remind(long nowNanos) {
         entries.values().forEach(entry -> entry.dueNanos = nowNanos);
     }
 
     /// Returns the relays to ask now.
-    public Map<NodeId, Endpoint> dueProbes(long nowNanos) {
+    Map<NodeId, Endpoint> dueProbes(long nowNanos) {
         Map<NodeId, Endpoint> due = new HashMap<>();
         entries.forEach(
                 (id, entry) -> {
@@ -92,7 +91,7 @@ public final class Relays {
         return due;
     }
 
-    public void answered(NodeId relay, long nowNanos) {
+    void answered(NodeId relay, long nowNanos) {
         Entry entry = entries.get(relay);
         if (entry != null) {
             entry.known = true;
@@ -101,7 +100,7 @@ public final class Relays {
         }
     }
 
-    public long dueNanos(long nowNanos) {
+    long dueNanos(long nowNanos) {
         return entries.values().stream()
                 .map(entry -> entry.dueNanos - nowNanos)
                 .min(Comparator.naturalOrder())
@@ -110,13 +109,13 @@ public final class Relays {
     }
 
     /// Whether the relay knows this node and answers.
-    public boolean isUsable(NodeId relay) {
+    boolean isUsable(NodeId relay) {
         Entry entry = entries.get(relay);
         return entry != null && entry.known && entry.unanswered <= TRIES;
     }
 
     /// The relays that know this node and answer.
-    public Map<NodeId, Endpoint> usable() {
+    Map<NodeId, Endpoint> usable() {
         Map<NodeId, Endpoint> usable = new HashMap<>();
         entries.forEach(
                 (id, entry) -> {
@@ -131,7 +130,7 @@ public final class Relays {
     /// session begin can forward it.
     ///
     /// @param named by either
-    public List<Endpoint> of(NodeId one, NodeId other, Collection<NodeId> named) {
+    List<Endpoint> of(NodeId one, NodeId other, Collection<NodeId> named) {
         long pair = one.low() ^ other.low();
         return named.stream()
                 .distinct()
@@ -144,13 +143,15 @@ public final class Relays {
     /// Chooses the relays that this node names: those it names already, while they answer.
     ///
     /// @param candidates best first
-    public List<NodeId> choose(List<NodeId> now, List<NodeId> candidates) {
+    List<NodeId> choose(List<NodeId> now, List<NodeId> candidates) {
         List<NodeId> chosen = new ArrayList<>(now.stream().filter(this::isUsable).toList());
-        Stream<NodeId> more = candidates.stream().filter(this::isUsable);
-        more.filter(each -> !chosen.contains(each))
-                .limit(NodeContent.MAX_RELAYS - chosen.size())
-                .toList()
-                .forEach(chosen::add);
+        for (NodeId each : candidates) {
+            if (chosen.size() < NodeContent.MAX_RELAYS
+                    && isUsable(each)
+                    && !chosen.contains(each)) {
+                chosen.add(each);
+            }
+        }
         // With nobody to take its place, a relay that is silent for a moment stays.
         return chosen.isEmpty() ? now : List.copyOf(chosen);
     }
@@ -161,18 +162,15 @@ public final class Relays {
     /// share one. Where many nodes start at once, groups of them come to the same order.
     ///
     /// @param members how many there are
-    public static List<NodeId> ranked(
+    static List<NodeId> ranked(
             NodeId own, Set<NodeId> able, Collection<NodeId> named, int members) {
         long group = Math.floorMod(mix(own.low()), 1 + members / (2 * MAX_USERS));
         Map<NodeId, Integer> users = new HashMap<>();
         named.forEach(each -> users.merge(each, 1, Integer::sum));
+        users.values().removeIf(count -> count >= MAX_USERS); // a full relay ranks as unused
         return able.stream()
                 .sorted(
-                        Comparator.comparing(
-                                        (NodeId each) -> {
-                                            int count = users.getOrDefault(each, 0);
-                                            return count == 0 || count >= MAX_USERS;
-                                        })
+                        Comparator.comparing((NodeId each) -> !users.containsKey(each))
                                 .thenComparingLong(each -> mix(group ^ each.low())))
                 .toList();
     }

@@ -69,16 +69,7 @@ public final class Attachments {
         String ifname = interfaceName(request.ifname());
         String name = request.name();
         IpAddress address = reserve(name, netns, wanted);
-        Container container =
-                attachLink(
-                        () ->
-                                containers.attach(
-                                        name,
-                                        ContainerNames.of(name),
-                                        netns,
-                                        ifname,
-                                        address,
-                                        map.get().mtu()));
+        Container container = connect(name, ContainerNames.of(name), netns, ifname, address);
         return new Attachment(
                 name,
                 container.address().toString(),
@@ -102,16 +93,7 @@ public final class Attachments {
             throws IOException {
         return call(
                 () -> {
-                    Container container =
-                            attachLink(
-                                    () ->
-                                            containers.attach(
-                                                    name,
-                                                    names,
-                                                    netns,
-                                                    ifname,
-                                                    address,
-                                                    map.get().mtu()));
+                    Container container = connect(name, names, netns, ifname, address);
                     try {
                         return containers.requireLink(container);
                     } catch (IOException e) {
@@ -206,7 +188,7 @@ public final class Attachments {
     ///
     /// @param netns where the container's namespace is, or will be
     public Container handOver(String key, Path netns) throws IOException {
-        return attachLink(() -> containers.handOver(key, netns, map.get().mtu()));
+        return connect(() -> containers.handOver(key, netns, map.get().mtu()));
     }
 
     /// Replaces the DNS names of the containers with these keys. They resolve before they are
@@ -329,7 +311,14 @@ public final class Attachments {
         return now.isEmpty() ? "" : " (" + now.getFirst().line() + ")";
     }
 
-    private Container attachLink(Loop.Work<Container> attaching) throws IOException {
+    private Container connect(
+            String name, ContainerNames names, Path netns, String ifname, IpAddress address)
+            throws IOException {
+        return connect(
+                () -> containers.attach(name, names, netns, ifname, address, map.get().mtu()));
+    }
+
+    private Container connect(Loop.Work<Container> attaching) throws IOException {
         return call(
                 () -> {
                     requireTunnel();

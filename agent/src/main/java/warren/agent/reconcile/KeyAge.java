@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -29,17 +30,14 @@ record KeyAge(PublicKey key, Instant created, @Nullable RotationReason pending) 
         byte[] file = directory.read(NodeFiles.KEY_AGE);
         Matcher line = LINE.matcher(file == null ? "" : new String(file, US_ASCII));
         if (line.matches() && key.toBase64().equals(line.group(1))) {
-            return new KeyAge(
-                    key,
-                    Instant.ofEpochSecond(Long.parseLong(line.group(2))),
-                    line.group(3) == null
-                            ? null
-                            : RotationReason.valueOf(line.group(3).toUpperCase(Locale.ROOT)));
+            Instant created = Instant.ofEpochSecond(Long.parseLong(line.group(2)));
+            String reason = line.group(3);
+            RotationReason pending =
+                    reason == null ? null : RotationReason.valueOf(reason.toUpperCase(Locale.ROOT));
+            return new KeyAge(key, created, pending);
         }
-        return new KeyAge(
-                key,
-                Files.getLastModifiedTime(directory.path(NodeFiles.TUNNEL_KEY)).toInstant(),
-                null);
+        Path keyFile = directory.path(NodeFiles.TUNNEL_KEY);
+        return new KeyAge(key, Files.getLastModifiedTime(keyFile).toInstant(), null);
     }
 
     KeyAge withPending(RotationReason reason) {
@@ -47,12 +45,9 @@ record KeyAge(PublicKey key, Instant created, @Nullable RotationReason pending) 
     }
 
     void save(StateDirectory directory) throws IOException {
-        String line =
-                key.toBase64()
-                        + " "
-                        + created.getEpochSecond()
-                        + (pending == null ? "" : " " + pending.label());
-        directory.write(NodeFiles.KEY_AGE, (line + "\n").getBytes(US_ASCII));
+        String reason = pending == null ? "" : " " + pending.label();
+        String line = key.toBase64() + " " + created.getEpochSecond() + reason + "\n";
+        directory.write(NodeFiles.KEY_AGE, line.getBytes(US_ASCII));
     }
 
     /// When the key is to be replaced: up to a tenth of the period early.

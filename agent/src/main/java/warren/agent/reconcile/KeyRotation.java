@@ -189,10 +189,8 @@ public final class KeyRotation {
             RotationReason reason = reason();
             checkedReason = reason;
             if (blocker != null && reason != RotationReason.CLOCK) {
-                waiting =
-                        reason != null || (period != null && !age.due(period).isAfter(now))
-                                ? blocker
-                                : null;
+                boolean overdue = period != null && !age.due(period).isAfter(now);
+                waiting = reason != null || overdue ? blocker : null;
                 withdraw();
             } else if (reason != null) {
                 waiting = step(reason, contacts, device);
@@ -250,12 +248,9 @@ public final class KeyRotation {
                         host.instant());
         long waitedNanos = host.nanoTime() - announced.announcedNanos;
         if (blocker != null && waitedNanos < reason.timeout.toNanos()) {
-            return waitedNanos < CHECK_NANOS
-                    ? null
-                    : blocker
-                            + ". The key changes regardless after "
-                            + reason.timeout.toMinutes()
-                            + " min";
+            String limit =
+                    ". The key changes regardless after " + reason.timeout.toMinutes() + " min";
+            return waitedNanos < CHECK_NANOS ? null : blocker + limit;
         }
         files.saveTunnelKey(announced.secret);
         gossip.publishKeys(new WireguardKeys(announced.key, null));

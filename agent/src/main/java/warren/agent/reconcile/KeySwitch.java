@@ -68,11 +68,8 @@ final class KeySwitch {
             if (peer != null && !peer.publicKey().equals(desired.publicKey())) {
                 changes.put(peer.publicKey(), desired.publicKey());
                 if (handshake != null || PeerState.isFresh(peer.lastHandshake(), now)) {
-                    next.put(
-                            desired.id(),
-                            new Handshake(
-                                    nowNanos,
-                                    self.compareTo(desired.id()) < 0 ? LOWER_NANOS : HIGHER_NANOS));
+                    long timeout = self.compareTo(desired.id()) < 0 ? LOWER_NANOS : HIGHER_NANOS;
+                    next.put(desired.id(), new Handshake(nowNanos, timeout));
                 }
             } else if (peer != null && handshake != null && peer.lastHandshake() == null) {
                 if (handshake.dueNanos() - nowNanos > 0) {

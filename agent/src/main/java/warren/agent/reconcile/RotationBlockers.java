@@ -3,15 +3,16 @@ package warren.agent.reconcile;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
 import warren.agent.peer.Contact;
 import warren.agent.problem.NameList;
 import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.store.PendingPeer;
@@ -27,19 +28,13 @@ final class RotationBlockers {
 
     /// Why the next key cannot be announced; null if it can.
     static @Nullable String beforeAnnouncing(MembersView view, List<PendingPeer> pending) {
-        List<String> older =
-                Stream.concat(
-                                view.members().stream()
-                                        .filter(
-                                                each ->
-                                                        each.state().isListed()
-                                                                && !each.record()
-                                                                        .supports(
-                                                                                Capability
-                                                                                        .KEY_ROTATION))
-                                        .map(each -> each.record().name()),
-                                pending.stream().map(PendingPeer::name))
-                        .toList();
+        List<String> older = new ArrayList<>();
+        for (Member each : view.members()) {
+            if (each.state().isListed() && !each.record().supports(Capability.KEY_ROTATION)) {
+                older.add(each.record().name());
+            }
+        }
+        pending.forEach(each -> older.add(each.name()));
         if (!older.isEmpty()) {
             return "the key-rotation capability is missing on "
                     + NameList.of(older, NAMED)
@@ -59,10 +54,8 @@ final class RotationBlockers {
             Instant now) {
         List<String> unconfirmed =
                 view.members().stream()
-                        .filter(
-                                each ->
-                                        isActive(contacts.apply(each.id()), now)
-                                                && !confirmed.test(each.id()))
+                        .filter(each -> isActive(contacts.apply(each.id()), now))
+                        .filter(each -> !confirmed.test(each.id()))
                         .map(each -> each.record().name())
                         .toList();
         return unconfirmed.isEmpty()

@@ -128,13 +128,8 @@ public final class TunnelStep {
         }
         DeviceState after = tunnel.state();
         try {
-            boolean _ =
-                    writer.write(
-                            privateKey,
-                            wanted,
-                            after,
-                            DevicePeers.byNode(map.cluster().id(), after),
-                            Set.of());
+            Map<NodeId, PeerState> rekeyed = DevicePeers.byNode(map.cluster().id(), after);
+            boolean _ = writer.write(privateKey, wanted, after, rekeyed, Set.of());
             return true;
         } finally {
             after.destroy();

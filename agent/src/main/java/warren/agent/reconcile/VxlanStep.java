@@ -43,8 +43,8 @@ public final class VxlanStep {
     private final Kernel kernel;
     private final PacketFilter filter;
     private final LiveMap map;
-    private final ClusterId cluster;
-    private final NodeId self;
+    private final IpPrefix nodes;
+    private final IpAddress self;
 
     private List<NftRuleset.VxlanSender> near = List.of();
     private @Nullable Map<NodeId, IpAddress> inherited;
@@ -61,8 +61,9 @@ public final class VxlanStep {
         this.kernel = kernel;
         this.filter = filter;
         this.map = map;
-        this.cluster = map.get().cluster().id();
-        this.self = map.get().own().id();
+        ClusterId cluster = map.get().cluster().id();
+        this.nodes = NodeAddress.nodes(cluster);
+        this.self = NodeAddress.of(cluster, map.get().own().id());
     }
 
     /// Finds out which peers may use VXLAN. Stops sending to all others, whatever fails later in
@@ -141,8 +142,7 @@ public final class VxlanStep {
     /// See [VxlanDevice#upgrade].
     void upgrade(Snapshot snapshot) throws IOException {
         if (!near().isEmpty()) {
-            VxlanDevice.upgrade(
-                    kernel, snapshot, NodeAddress.nodes(cluster), NodeAddress.of(cluster, self));
+            VxlanDevice.upgrade(kernel, snapshot, nodes, self);
         }
     }
 
@@ -152,8 +152,7 @@ public final class VxlanStep {
             return unused(NftFeature.FIB.absence(), NEEDS_KERNEL);
         }
         try {
-            VxlanDevice.ensure(
-                    kernel, snapshot, NodeAddress.nodes(cluster), NodeAddress.of(cluster, self));
+            VxlanDevice.ensure(kernel, snapshot, nodes, self);
             return null;
         } catch (NetlinkException e) {
             return e.errno() == Errno.EADDRINUSE

@@ -125,7 +125,7 @@ public final class KeyOwners {
         return turn != null && !isOf(turn.member, peer);
     }
 
-    public static boolean isOf(Member member, PeerState peer) {
+    private static boolean isOf(Member member, PeerState peer) {
         return key(member).equals(peer.publicKey())
                 && peer.allowedIps().contains(IpPrefix.of(member.address()));
     }
@@ -200,7 +200,7 @@ public final class KeyOwners {
                         + String.join(", ", claimants.stream().map(KeyOwners::name).toList())
                         + " announce the same WireGuard key, and no handshake has identified"
                         + " its owner yet",
-                "run `warren status` on the owner and evict the nodes" + " it reports");
+                "run `warren status` on the owner and evict the nodes it reports");
     }
 
     private static String name(Member member) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import warren.cluster.node.Identity;
@@ -74,10 +75,7 @@ public final class TunnelKeys {
         secrets.forEach(secret -> held.add(secret.tag()));
         for (Key each : List.copyOf(keys.keySet())) {
             if (!wanted.contains(each.other) || !held.contains(each.tag)) {
-                PresharedKey key = keys.remove(each);
-                if (key != null) {
-                    key.destroy();
-                }
+                Objects.requireNonNull(keys.remove(each)).destroy();
             }
         }
     }
