@@ -10,14 +10,14 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Connects containers to the host and disconnects them. Confined to the reconcile loop. The
-/// reconciler does the rest for the host's end: settings, addresses, routes, the guard, and setting
-/// it up.
+/// reconciler configures the host's end: sysctls, addresses, routes, the ruleset and link state.
 public interface Attacher extends AutoCloseable {
     /// Identifies the namespace at a path.
     NamespaceId identify(Path netns) throws IOException;
 
-    /// Makes the pair, its host's end down, and sets up the container's; undoes itself where it
-    /// fails. Where an engine moves the container's end, it is left on the host as it is made.
+    /// Creates the veth pair with the host's end down, and configures the container's end. Rolls
+    /// back on failure. If an engine moves the container's end, that end stays on the host,
+    /// unconfigured.
     ///
     /// @param ipv6 the container's second address
     /// @param network the prefixes of the network that it is on
@@ -28,10 +28,11 @@ public interface Attacher extends AutoCloseable {
     /// Deletes the pair, if there is one.
     void detach(Container container) throws IOException;
 
-    /// Whether the namespace that the container was attached with is still there.
+    /// Whether the namespace that the container was attached with still exists.
     boolean isAlive(Container container) throws IOException;
 
-    /// The container's end, as it is now; null if it is gone. Not for one that an engine moves.
+    /// The current state of the container's end; null if it is gone. Not for an end that an engine
+    /// moves.
     @Nullable ContainerLink link(Container container) throws IOException;
 
     /// Sets the MTU of the container's end, if it differs.

@@ -9,16 +9,17 @@ import warren.net.IpAddress;
 
 /// One attached container. Immutable.
 ///
-/// An engine that moves interfaces into its containers by itself gets the container's end of the
-/// pair on the host. Such a container lives as long as the pair: both end with its namespace.
+/// Some engines move interfaces into their containers themselves, and pick up the container's end
+/// of the veth pair on the host. Such a container counts as alive while the pair exists: the kernel
+/// deletes the pair with the namespace.
 ///
-/// @param name what it was attached as; unique on the node
+/// @param name the name it was attached under; unique on the node
 /// @param names its DNS names; only `name` until an engine reports others
 /// @param netns where its namespace was found, or will be
-/// @param namespace which namespace that was: the path may lead to another one later; null where an
-///     engine moves the interface
-/// @param address its IPv4 address; the IPv6 one follows from it
-/// @param interfaceName what its end of the pair is called when it is made
+/// @param namespace identifies that namespace, because the path may later refer to another; null if
+///     an engine moves the interface
+/// @param address its IPv4 address; the IPv6 one is derived from it
+/// @param interfaceName the initial name of its end of the pair
 public record Container(
         String name,
         ContainerNames names,
@@ -26,16 +27,16 @@ public record Container(
         @Nullable NamespaceId namespace,
         IpAddress address,
         String interfaceName) {
-    /// What a container's interface is called unless told otherwise.
+    /// The default name of a container's interface.
     public static final String INTERFACE = "eth0";
 
-    /// What the names of the ends begin with that wait on the host for an engine.
+    /// The name prefix of container ends that wait on the host for an engine.
     private static final String WAITING_PREFIX = "wx";
 
     private static final int HASH_BYTES = 5;
 
-    /// CNI's are made of the names of a network, a container (containerd: up to 153 characters) and
-    /// an interface.
+    /// A CNI attachment's name combines those of a network, a container (containerd: up to 153
+    /// characters) and an interface.
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_./:-]{0,254}";
 
     public String title() {
@@ -48,23 +49,24 @@ public record Container(
         return namespace == null ? SandboxPaths.resolve(netns) : netns;
     }
 
-    /// Whether Docker has attached it and has not yet said which container it is.
+    /// Whether Docker has attached it and has not yet reported its name.
     public boolean isUnnamed() {
         return namespace == null && title().equals(name);
     }
 
-    /// Whether a user may give this name. Engines use others, which no user can take from them.
+    /// Whether a user may choose this name. Engines use names outside this set, so that users
+    /// cannot take them.
     public static boolean isName(String text) {
         return text.matches(NAME);
     }
 
-    /// Stricter than the kernel, which takes up to 15 bytes and also characters that nobody wants
-    /// to type.
+    /// Stricter than the kernel, which accepts up to 15 bytes, including characters that are
+    /// awkward to type.
     public static boolean isInterfaceName(String text) {
         return text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,14}") && !text.equals("lo");
     }
 
-    /// One whose interface waits on the host for its engine.
+    /// A container whose interface waits on the host for its engine.
     static Container waiting(String name, Path netns, IpAddress address) {
         return new Container(
                 name,
@@ -79,7 +81,7 @@ public record Container(
         return new Container(name, next, netns, namespace, address, interfaceName);
     }
 
-    /// The host's end of the pair: made of the name's hash, because the kernel allows 15 bytes.
+    /// The name of the host's end of the pair. It uses a hash, because the kernel allows 15 bytes.
     public String hostInterface() {
         return hostInterface(name);
     }

@@ -5,13 +5,13 @@ import java.util.List;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 
-/// A container's end of its pair, as the kernel describes it. Immutable.
+/// A container's end of its veth pair, as the kernel reports it. Immutable.
 ///
 /// @param hostInterface the name of the other end
 /// @param mac its link-layer address, as `02:00:00:00:00:01`
-/// @param up whether it is set up
-/// @param addresses all it has, with those that the kernel or others gave it
-/// @param routes those that lead to a gateway by it, of every table
+/// @param up whether it is administratively up
+/// @param addresses all its addresses, including those that the kernel or other programs added
+/// @param routes its routes through a gateway, from all tables
 public record ContainerLink(
         String hostInterface,
         String mac,

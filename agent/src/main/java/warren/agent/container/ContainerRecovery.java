@@ -28,7 +28,7 @@ import warren.linux.route.Link;
 /// Rebuilds a missing or damaged `addresses` or `containers.json` before [Containers] loads them.
 ///
 /// The claims come from the node's own record. The containers come from a copy in the runtime
-/// directory, which lasts as long as they can: until the host reboots.
+/// directory, which lives as long as they do: until the host reboots.
 public final class ContainerRecovery {
     private static final Logger LOG = System.getLogger(ContainerRecovery.class.getName());
     private static final int NAMES_SHOWN = 10;
@@ -54,7 +54,7 @@ public final class ContainerRecovery {
         StateDirectory.open(runDirectory).deleteSubdirectory("backup");
     }
 
-    /// Also keeps the copy current from now on.
+    /// Rebuilds the files if necessary, and keeps the copy current from now on.
     ///
     /// @throws ProblemException if containers are connected that neither file lists
     public void run(Kernel kernel) throws IOException {

@@ -47,8 +47,8 @@ public final class Containers {
     /// How long an address stays reserved for a container. Attaching takes milliseconds.
     private static final long RESERVED_NANOS = 60_000_000_000L;
 
-    /// The node's own part of its first block, so that it can itself speak to containers. Held as
-    /// an engine's is: no user can give this name.
+    /// The allocation name of the node's own address in its first block, from which it reaches
+    /// containers. Like an engine's key, it is not a name that a user can choose.
     private static final String HOST = "(host)";
 
     private final StateDirectory directory;
@@ -144,14 +144,14 @@ public final class Containers {
     }
 
     /// Brings the addresses up to date: resolves conflicts with other nodes' claims, makes sure
-    /// that there is a block for the next container, frees addresses whose container never came,
-    /// and gives the host an address, or another one if it lost its own.
+    /// that there is a block for the next container, frees addresses whose container was never
+    /// attached, and assigns the host an address if it has none or lost it in a conflict.
     ///
-    /// @return containers whose address another node has too, and keeps
+    /// @return the containers that lost an address conflict with another node
     public List<AddressPlan.Conflict> settle(Collection<Member> others, long nowNanos)
             throws IOException {
         byte[] before = plan.toBytes();
-        releaseForgotten(nowNanos);
+        releaseExpired(nowNanos);
         List<AddressPlan.Conflict> conflicts = new ArrayList<>(plan.resolve(others, nowNanos));
         if (conflicts.removeIf(conflict -> conflict.container().equals(HOST))) {
             plan.release(HOST);
@@ -172,7 +172,7 @@ public final class Containers {
 
     /// Frees addresses that were reserved for containers that were never attached, for whatever
     /// reason.
-    private void releaseForgotten(long nowNanos) {
+    private void releaseExpired(long nowNanos) {
         reserved.keySet().removeAll(attached.keySet());
         for (String name : List.copyOf(reserved.keySet())) {
             if (nowNanos - Objects.requireNonNull(reserved.get(name)) >= RESERVED_NANOS) {
@@ -202,7 +202,7 @@ public final class Containers {
         }
         NamespaceId namespace = attacher.identify(netns);
         if (attached.containsKey(name) && !isAttached(name)) {
-            detach(name); // the sweep has not been there yet
+            detach(name); // its namespace is gone, and the sweep has not noticed yet
         }
         Container present = attached.get(name);
         if (present != null) {
@@ -215,28 +215,28 @@ public final class Containers {
         return allocation;
     }
 
-    /// Refuses a path that leads to no container's network namespace.
+    /// Refuses a path that is not a container's network namespace.
     public void requireNamespace(Path netns) throws IOException {
         NamespaceId _ = attacher.identify(netns);
     }
 
-    /// Whether a container of this name is attached, and its namespace still there.
+    /// Whether a container of this name is attached, and its namespace still exists.
     public boolean isAttached(String name) throws IOException {
         Container container = attached.get(name);
         return container != null && attacher.isAlive(container);
     }
 
-    /// The container's end of its pair, as it is now; null if there is none.
+    /// The current state of the container's end of its pair; null if there is none.
     public @Nullable ContainerLink link(String name) throws IOException {
         Container container = attached.get(name);
         return container == null ? null : attacher.link(container);
     }
 
-    /// The same for a container that was attached just now.
+    /// Like [#link], for a container that has just been attached.
     public ContainerLink requireLink(Container container) throws IOException {
         ContainerLink link = attacher.link(container);
         if (link == null) {
-            throw new IOException("container " + container.title() + " is gone already");
+            throw new IOException("container " + container.title() + " has disappeared");
         }
         return link;
     }
@@ -246,10 +246,10 @@ public final class Containers {
         return plan.exhaustion(others);
     }
 
-    /// Takes an address for an engine, which holds it until [#release].
+    /// Allocates an address for an engine, which holds it until [#release].
     ///
-    /// @param wanted a single address, or a separate network for any of its; null for any of the
-    ///     common network
+    /// @param wanted a single address, an isolated network to allocate from, or null to allocate
+    ///     from the common network
     public AddressPlan.Allocation hold(
             String name, @Nullable IpPrefix wanted, Collection<Member> others, long nowNanos)
             throws IOException {
@@ -287,7 +287,7 @@ public final class Containers {
                 .toList();
     }
 
-    /// A message that calls containers what people call them.
+    /// Replaces the attachment names in a message with the names that users know.
     public String titled(String message) {
         String titled = message;
         for (Container container : attached.values()) {
@@ -296,15 +296,15 @@ public final class Containers {
         return titled;
     }
 
-    /// Has an engine hold an address by another name; nothing where it does already.
+    /// Moves an engine's address to another name. Idempotent.
     public void rename(String name, String next) throws IOException {
         if (plan.rename(name, next)) {
             savePlan();
         }
     }
 
-    /// Makes the link of a name that an engine holds, for the engine to move into the container.
-    /// One that is there already is the same.
+    /// Creates the link for an address that an engine holds, for the engine to move into the
+    /// container. Idempotent.
     public Container handOver(String name, Path netns, int mtu) throws IOException {
         IpAddress address = plan.allocations().get(name);
         if (address == null) {
@@ -375,12 +375,12 @@ public final class Containers {
 
     private Container add(Container container, int mtu) throws IOException {
         try {
-            plug(container, mtu);
+            createLink(container, mtu);
             attached.put(container.name(), container);
             save();
         } catch (IOException e) {
             attached.remove(container.name());
-            giveUp(container, e);
+            rollBack(container, e);
             throw e;
         }
         LOG.log(
@@ -391,7 +391,7 @@ public final class Containers {
         return container;
     }
 
-    private void plug(Container container, int mtu) throws IOException {
+    private void createLink(Container container, int mtu) throws IOException {
         List<IpPrefix> prefixes = network.around(container.address()).prefixes(cluster);
         attacher.attach(
                 container, NodeAddress.container(cluster, container.address()), prefixes, mtu);
@@ -408,7 +408,7 @@ public final class Containers {
         }
     }
 
-    private void giveUp(Container container, IOException failure) {
+    private void rollBack(Container container, IOException failure) {
         try {
             attacher.detach(container);
             if (Container.isName(container.name()) && plan.release(container.name())) {
@@ -426,8 +426,8 @@ public final class Containers {
         }
     }
 
-    /// Takes a container's interface back, and its address unless an engine holds that; false
-    /// where it has no interface.
+    /// Deletes a container's interface, and frees its address unless an engine holds it. Returns
+    /// false if it had no interface.
     public boolean detach(String name) throws IOException {
         boolean wasAttached = attached.containsKey(name);
         detachAll(List.of(name));
@@ -495,7 +495,7 @@ public final class Containers {
 
     private void reattach(Container container, int mtu) {
         try {
-            plug(container, mtu);
+            createLink(container, mtu);
             LOG.log(Level.INFO, "container reattached name={0}", container.name());
         } catch (IOException e) {
             LOG.log(

@@ -33,14 +33,14 @@ import warren.net.IpPrefix;
 public final class VethAttacher implements Attacher {
     private static final Logger LOG = System.getLogger(VethAttacher.class.getName());
 
-    private static final List<IpPrefix> ANYWHERE =
+    private static final List<IpPrefix> DEFAULT_ROUTES =
             List.of(IpPrefix.parse("0.0.0.0/0"), IpPrefix.parse("::/0"));
 
-    /// Answers for names, also where another network leads outside.
+    /// The DNS server, which needs a route even if another network has the default route.
     private static final IpPrefix RESOLVER = IpPrefix.of(NodeNetwork.GATEWAY_IPV4);
 
-    /// The kernel's own choice for IPv6. Other networks' ways outside are preferred to ours, also
-    /// where they come later: they publish ports, whose answers have to go back by them.
+    /// The kernel's default metric for IPv6. Other networks' default routes win over ours, even if
+    /// added later: those networks publish ports, and replies must return through them.
     private static final int PRIORITY = 1024;
 
     private final Rtnetlink host;
@@ -61,7 +61,7 @@ public final class VethAttacher implements Attacher {
                 throw new RefusedException(
                         new Problem(
                                 netns + " is the node's own network namespace",
-                                "name the container's"));
+                                "specify the container's namespace"));
             }
             return namespace.id();
         } catch (NamespaceException e) {
@@ -79,7 +79,7 @@ public final class VethAttacher implements Attacher {
         }
         try (NetworkNamespace namespace = open(container);
                 Rtnetlink inside = Rtnetlink.open(namespace)) {
-            refuseTaken(inside, container);
+            requireFreeName(inside, container);
             detach(container);
             host.linkAdd(pair(container, namespace, mtu));
             try {
@@ -105,21 +105,18 @@ public final class VethAttacher implements Attacher {
         return namespace;
     }
 
-    private static void refuseTaken(Rtnetlink inside, Container container) throws IOException {
+    private static void requireFreeName(Rtnetlink inside, Container container) throws IOException {
         if (inside.link(container.interfaceName()) != null) {
             throw new RefusedException(
                     new Problem(
-                            "container "
-                                    + container.title()
-                                    + " has an interface "
-                                    + container.interfaceName()
-                                    + " already",
-                            "give this one another name, as with --ifname"));
+                            "container %s already has an interface %s"
+                                    .formatted(container.title(), container.interfaceName()),
+                            "choose another name with --ifname"));
         }
     }
 
-    /// The host's end stays down: the reconciler sets it up, behind the guard and with its
-    /// settings.
+    /// The host's end stays down: the reconciler brings it up once the ruleset and its sysctls are
+    /// in place.
     ///
     /// Both ends get explicit MAC addresses. With `MACAddressPolicy=persistent`, udev replaces an
     /// address that the kernel chose, which leaves a stale neighbour entry at the other end.
@@ -142,8 +139,8 @@ public final class VethAttacher implements Attacher {
         return ipv6.exists() && ipv6.write(0);
     }
 
-    /// A container leads to its network by this link, and anywhere where nothing else does. So it
-    /// may be on several.
+    /// Routes the container's network through this link, and adds default routes only if it has
+    /// none. A container can therefore be on several networks.
     private static void configure(
             Rtnetlink inside, Container container, IpAddress ipv6, List<IpPrefix> network)
             throws IOException {
@@ -153,7 +150,7 @@ public final class VethAttacher implements Attacher {
         }
         Link link = inside.link(container.interfaceName());
         if (link == null) {
-            throw new IOException("the interface of " + container.name() + " is gone already");
+            throw new IOException("the interface of " + container.name() + " has disappeared");
         }
         inside.linkSet(link.index(), LinkSettings.NONE.withUp(true));
         inside.addressAdd(
@@ -162,7 +159,7 @@ public final class VethAttacher implements Attacher {
         List<IpPrefix> destinations = new ArrayList<>(network);
         destinations.add(RESOLVER);
         if (!hasDefaultRoute(inside)) {
-            destinations.addAll(ANYWHERE);
+            destinations.addAll(DEFAULT_ROUTES);
         }
         for (IpPrefix each : destinations) {
             inside.routeReplace(byGateway(each, link));
@@ -219,8 +216,8 @@ public final class VethAttacher implements Attacher {
         try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {
             return namespace.id().equals(container.namespace());
         } catch (NamespaceException e) {
-            // No permission to look counts as alive: an address is freed only when its container is
-            // surely gone.
+            // If it cannot be checked, it counts as alive: an address is freed only when its
+            // container is certainly gone.
             return switch (e.reason()) {
                 case GONE, NOT_A_NAMESPACE -> false;
                 case PERMISSION, EXISTS, FAILED -> true;
@@ -259,7 +256,7 @@ public final class VethAttacher implements Attacher {
         try (NetworkNamespace namespace = open(container);
                 Rtnetlink inside = Rtnetlink.open(namespace)) {
             Link end = host.link(container.hostInterface());
-            // By its index: an engine gives it a name of its own.
+            // By index, because an engine renames it.
             Link link = end == null ? null : inside.link(end.peer());
             if (link == null || end == null || link.peer() != end.index()) {
                 return;

@@ -19,7 +19,7 @@ import warren.control.PeerCount;
 /// @param remote the problems with peers that no local check explains
 /// @param causes why each tested peer does not answer
 /// @param tolerated drops at the tunnel's port that explain no silent peer. They are not among the
-/// findings, except as the reason for relaying
+///     findings, except as the reason for relaying
 public record Assessment(
         PeerCount count,
         List<CheckResult> local,

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 
-/// The result of work on another thread. Not a `Future`: waiting goes by the host's clock, which
-/// may be a simulated one.
+/// The result of work on another thread. Not a `Future`: waiting uses the host's clock, which may
+/// be simulated.
 final class AsyncResult<T> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -25,7 +25,7 @@ final class AsyncResult<T> {
         return done;
     }
 
-    /// Null as long as there is no result.
+    /// Null until there is a result.
     @Nullable T value() {
         return value;
     }
@@ -36,7 +36,7 @@ final class AsyncResult<T> {
         return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
-    /// Waits until all are done, or the time is over.
+    /// Waits until all are done, or the timeout expires.
     static void await(Host host, List<? extends AsyncResult<?>> all, Duration timeout) {
         long startNanos = host.nanoTime();
         try {

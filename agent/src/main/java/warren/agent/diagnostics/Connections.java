@@ -14,13 +14,13 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.PeerCount;
 
-/// Which peers this node reaches, judged without sending anything.
+/// Which peers this node reaches, determined without sending anything.
 ///
 /// @param silent the peers that do not answer, the longest silent first. They count as neither
-/// connected nor idle
+///     connected nor idle
 record Connections(PeerCount count, List<SilentPeer> silent) {
     /// @param unanswered since when peers have not answered gossip pings, on the clock of
-    /// `nowNanos`
+    ///     `nowNanos`
     static Connections of(
             List<Member> members,
             Function<NodeId, Contact> contacts,
@@ -52,7 +52,7 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
                 silent);
     }
 
-    /// Dates no silence from before the peer's last answer.
+    /// Moves the start of each silence forward to the peer's last reply, if that is later.
     Connections after(Map<NodeId, Instant> answered) {
         List<SilentPeer> dated = new ArrayList<>();
         for (SilentPeer each : silent) {

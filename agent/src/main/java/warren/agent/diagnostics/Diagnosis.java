@@ -24,14 +24,14 @@ import warren.control.Step;
 /// @param target the container's address; null if the node itself is meant
 record Diagnosis(
         PathSide own, PeerEvidence peer, Assessment health, @Nullable String target, Path path) {
-    /// More than clocks differ that are set by NTP, or by hand with care.
+    /// Clocks that are set by NTP, or carefully by hand, differ by less.
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
     /// @param selected null if no path carries traffic
-    /// @param text the same as `warren peers` shows it
+    /// @param text the path as `warren peers` shows it
     /// @param large whether packets of `mtu` bytes pass
     /// @param container whether the target answers; true if there is none
-    /// @param details steps that only inform
+    /// @param details informational steps
     record Path(
             @Nullable SelectedPath selected,
             String text,
@@ -132,8 +132,8 @@ record Diagnosis(
         return peer.isConnected() && path.selected instanceof SelectedPath.Relayed;
     }
 
-    /// The steps of one end. It reports drops at the tunnel's port as bad, but they are only if
-    /// they explain a silent peer.
+    /// The steps of one end. That end marks drops at the tunnel's port as bad, but they are bad
+    /// only if they explain a silent peer.
     ///
     /// @param other the name of the node at the other end
     private List<Step> steps(PathSide side, String other) {

@@ -17,19 +17,19 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.control.MemberQuestion;
 
-/// Finds other members, and asks them questions, several at a time. Thread-safe.
+/// Looks up other members and sends them diagnostic requests. Thread-safe.
 record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransport transport) {
 
     @Nullable Member find(Predicate<Member> which) {
         return map.get().view().members().stream().filter(which).findFirst().orElse(null);
     }
 
-    /// @param id in hex, as questions have it
+    /// @param id in hex, as in requests
     @Nullable Member find(String id) {
         return find(member -> member.id().toString().equals(id));
     }
 
-    /// The members with which this node exchanged something lately.
+    /// The members that are alive and have a working session with this node.
     List<Member> connected() {
         Instant now = host.instant();
         return map.get().peers().stream()
@@ -38,19 +38,19 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
                 .toList();
     }
 
-    /// @return null if no answer came in time
+    /// @return null if no response arrived in time
     byte @Nullable [] request(Member member, MemberQuestion request, Duration timeout) {
         return transport.request(member.address(), request.json(), timeout);
     }
 
-    /// An answer, and who gave it.
+    /// A response and its sender.
     record Response(Member sender, String text) {
         byte[] json() {
             return text.getBytes(UTF_8);
         }
     }
 
-    /// Asks several members at once. Those that do not answer are missing.
+    /// Sends a request to several members in parallel. Those that do not respond are omitted.
     List<Response> requestAll(List<Member> members, MemberQuestion request, Duration timeout) {
         List<AsyncResult<Response>> all =
                 members.stream().map(it -> async(() -> response(it, request, timeout))).toList();
@@ -62,7 +62,7 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
         return json == null ? null : new Response(member, new String(json, UTF_8));
     }
 
-    /// Whether a datagram of a certain length gets there, and one as long comes back.
+    /// Whether a datagram of this length reaches the member, and one of the same length returns.
     ///
     /// @param length without IP and UDP headers
     boolean echoes(Member member, int length, Duration timeout) {
@@ -71,7 +71,7 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
         return transport.request(member.address(), request, timeout) != null;
     }
 
-    /// Appends spaces, with which JSON may end. Never shortens.
+    /// Appends spaces, which JSON ignores. Never shortens.
     static byte[] padded(byte[] json, int length) {
         byte[] padded = Arrays.copyOf(json, Math.max(length, json.length));
         Arrays.fill(padded, json.length, padded.length, (byte) ' ');

@@ -22,8 +22,8 @@ import warren.control.RefusedException;
 import warren.control.Step;
 import warren.net.IpAddress;
 
-/// Answers the questions of other members about this node's paths. Every answer only tells: nothing
-/// changes by it. Thread-safe.
+/// Handles other members' diagnostic requests about this node's paths. No request changes any
+/// state. Thread-safe.
 record DiagnosticHandler(
         Host host,
         LiveMap map,
@@ -32,7 +32,7 @@ record DiagnosticHandler(
         PathExplainer explainer,
         PathPing ping,
         PathMatrix matrix) {
-    /// For a member that this one asks on behalf of another.
+    /// For a request that is forwarded on behalf of another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
     /// For a TCP connection.
@@ -41,8 +41,8 @@ record DiagnosticHandler(
     /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
     static final String NO_NAT = "no-nat";
 
-    /// @param from vouched for by the tunnel
-    /// @return null to say nothing
+    /// @param from authenticated by the tunnel
+    /// @return null to send no response
     byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
         MemberQuestion request = Message.read(MemberQuestion.class, json);
         if (client.find(member -> member.address().equals(from)) == null) {
@@ -50,7 +50,8 @@ record DiagnosticHandler(
         }
         if (request.by() != null) {
             Member other = client.find(request.by());
-            boolean allowed = request.ask() == MemberQuestion.Ask.SIDE; // which asks nobody else
+            boolean allowed =
+                    request.ask() == MemberQuestion.Ask.SIDE; // which causes no further request
             return other == null || !allowed
                     ? null
                     : client.request(other, request.by(null), FORWARD_TIMEOUT);
@@ -107,7 +108,7 @@ record DiagnosticHandler(
         }
     }
 
-    /// Connects to a node's join port, where its signed record says that it is.
+    /// Connects to a node's join port, at the addresses in its signed record.
     private Step testJoinPort(Member node, boolean withoutNat) throws IOException {
         HostNetwork here;
         try (Kernel kernel = host.openKernel()) {
@@ -127,7 +128,8 @@ record DiagnosticHandler(
             }
         }
         if (all.isEmpty()) {
-            return Step.unknown(name(), about, "this node has no route to any address of that one");
+            return Step.unknown(
+                    name(), about, "this node has no route to any address of the other node");
         }
         if (!withoutNat && !node.record().content().relays().isEmpty()) {
             return Step.unknown(

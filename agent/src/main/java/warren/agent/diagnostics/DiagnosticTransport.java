@@ -19,14 +19,15 @@ import warren.agent.host.Loop;
 import warren.agent.host.OverlaySocket;
 import warren.net.IpAddress;
 
-/// Asks other members' agents, and answers them, by UDP inside the tunnel. Thread-safe.
+/// Exchanges requests and responses with other members' agents, over UDP inside the tunnel.
+/// Thread-safe.
 ///
 /// ```
-/// u8 1 for a question, 2 for its answer | u64 number | JSON
+/// u8 1 for a request, 2 for its response | u64 number | JSON
 /// ```
 ///
-/// The tunnel vouches for the sender's address, and only an agent has this port: so nobody else can
-/// ask.
+/// The tunnel authenticates the source address, and only an agent can bind this port, so only
+/// agents can send requests.
 final class DiagnosticTransport implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
 
@@ -38,19 +39,19 @@ final class DiagnosticTransport implements AutoCloseable {
     private static final byte REQUEST = 1;
     private static final byte RESPONSE = 2;
 
-    /// How many questions are answered at once. Further ones are dropped, and asked again.
+    /// How many requests are handled at once. Further ones are dropped, and their senders retry.
     private static final int MAX_CONCURRENT = 16;
 
-    /// How many of them one member may ask.
+    /// How many of them may come from one member.
     private static final int MAX_PER_MEMBER = 4;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Answers members. Called on any thread; may block.
+    /// Handles requests. Called on any thread; may block.
     interface Handler {
-        /// @return null to say nothing
+        /// @return null to send no response
         byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException;
     }
 
@@ -84,9 +85,9 @@ final class DiagnosticTransport implements AutoCloseable {
                 + (socket.bind() ? TimeUnit.MINUTES.toNanos(1) : OverlaySocket.REBIND_NANOS);
     }
 
-    /// Asks a member, and repeats the question until the answer comes. Blocks the calling thread.
+    /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.
     ///
-    /// @return null if no answer came in time
+    /// @return null if no response arrived in time
     byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
         RequestId id = new RequestId(member, numbers.getAndIncrement());
         byte[] datagram = datagram(REQUEST, id.number, request);
@@ -148,7 +149,11 @@ final class DiagnosticTransport implements AutoCloseable {
                 socket.send(id.peer, datagram(RESPONSE, id.number, response));
             }
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "no answer to={0} reason={1}", id.peer, e.getMessage());
+            LOG.log(
+                    Level.DEBUG,
+                    "diagnostic request failed from={0} reason={1}",
+                    id.peer,
+                    e.getMessage());
         } finally {
             inProgress.remove(id);
             permits.release();

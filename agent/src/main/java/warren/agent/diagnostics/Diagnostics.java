@@ -27,10 +27,10 @@ import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
-/// Answers `warren why`, `ping` and `doctor`, and the questions that other agents ask for theirs.
+/// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
 /// Changes nothing. Thread-safe; methods block for some seconds.
 public final class Diagnostics implements AutoCloseable {
-    /// For a whole examination by another node.
+    /// For a complete `why` that another node runs.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
     private final DiagnosticTransport transport;
@@ -94,7 +94,7 @@ public final class Diagnostics implements AutoCloseable {
         return handler.handle(from, request);
     }
 
-    /// Explains why one place reaches another, or does not.
+    /// Explains whether one node or container reaches another, and why.
     public Explanation why(WhyRequest request) throws IOException {
         Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
         Member node = start.node();

@@ -104,7 +104,7 @@ record Doctor(
         return responses;
     }
 
-    /// Whether this node is behind a NAT, and which members relay for it then.
+    /// Whether this node is behind a NAT, and if so which members relay for it.
     private CheckResult nat(NetworkMap now) {
         String nat = LocalChecks.nat(now.paths());
         if (nat == null) {
@@ -129,7 +129,7 @@ record Doctor(
                         "NAT", nat + "; if hole punching fails, traffic is relayed by " + relays);
     }
 
-    /// Whether VXLAN gets through, where it is in use.
+    /// Whether VXLAN reaches the peers for which it is selected.
     private List<CheckResult> vxlan(NetworkMap now) {
         List<Member> near =
                 client.connected().stream()

@@ -24,14 +24,14 @@ import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 
-/// Looks at this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
+/// Checks this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
 /// each silent container.
 record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
     /// A container on this machine answers in far less.
     private static final Duration CONTAINER_TIMEOUT = Duration.ofMillis(400);
 
     /// @param peer the node at the other end; null if both ends are on this node
-    /// @param addresses of the containers at both ends, as far as they are asked for
+    /// @param addresses of the containers at both ends, if any
     PathSide check(@Nullable Member peer, List<IpAddress> addresses) throws IOException {
         return check(peer, addresses, CheckResult.findingsOf(health.results()));
     }
@@ -83,7 +83,7 @@ record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
                                 nat.symmetric() ? " that maps a different port for each peer" : "");
     }
 
-    /// The link that leads to a container of this node, or to one of the peer.
+    /// The link through which a local container, or one on the peer, should be routed.
     private String link(@Nullable Container container, @Nullable Member peer) {
         if (container != null) {
             return container.hostInterface();
@@ -134,7 +134,7 @@ record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
                 attached && host.isAnswering(address, CONTAINER_TIMEOUT));
     }
 
-    /// How many seconds ago anything came from the peer; null if nothing is known to have come.
+    /// How many seconds ago the peer's last packet arrived; null if none has.
     private @Nullable Long secondsSinceReceived(Member peer) {
         Contact contact = paths.contact(peer.id());
         Duration age = Duration.between(contact.lastReceived(), host.instant());

@@ -13,11 +13,10 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 
-/// Finds the node that a user means by its name, its id, or the beginning of its id as shown by
-/// `warren peers`.
+/// Finds the node that a user means by its name, its id, or an id prefix as shown by `warren
+/// peers`.
 public final class NodeLookup {
-    /// The shortest beginning of an id that is accepted. Anything shorter is probably a typing
-    /// error.
+    /// The shortest id prefix that is accepted. Anything shorter is probably a typing error.
     private static final int MIN_ID = 4;
 
     private NodeLookup() {}
@@ -45,8 +44,7 @@ public final class NodeLookup {
     }
 
     private static RefusedException unknown(String wanted) {
-        return new RefusedException(
-                new Problem("no node is called " + wanted, "see `warren peers`"));
+        return new RefusedException(new Problem("no node named " + wanted, "see `warren peers`"));
     }
 
     public static boolean isLocal(

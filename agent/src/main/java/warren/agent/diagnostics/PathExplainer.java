@@ -31,8 +31,8 @@ import warren.control.Step;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Explains paths that begin on this node: tries them, looks at both sides, and has [Diagnosis]
-/// judge. Thread-safe; blocks for a few seconds.
+/// Explains paths that start on this node: tests them, checks both ends, and passes the results to
+/// [Diagnosis]. Thread-safe; blocks for a few seconds.
 record PathExplainer(
         Host host,
         LiveMap map,
@@ -47,7 +47,7 @@ record PathExplainer(
 
     static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
 
-    /// Of IPv6 and UDP.
+    /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
     /// @param source a container of this node; null for the node itself
@@ -76,8 +76,8 @@ record PathExplainer(
                 : explainRemote(source, end.node(), end.address());
     }
 
-    /// Says so where the ends are on networks that do not reach each other; null where they do. A
-    /// node reaches its own containers on any network.
+    /// A finding if the two ends are on networks that are isolated from each other; otherwise null.
+    /// A node reaches its own containers on any network.
     private @Nullable Finding isolation(@Nullable IpAddress source, Target end) {
         IpAddress target = end.address();
         if (target == null || (source == null && end.node() == null)) {
@@ -148,7 +148,7 @@ record PathExplainer(
             @Nullable IpAddress source, Member peer, @Nullable IpAddress target)
             throws IOException {
         int mtu = map.get().mtu(peer.id());
-        // IPv6 has at least 1280 bytes, whatever the path takes.
+        // The IPv6 MTU is at least 1280, whatever the path MTU.
         int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
         AsyncResult<Boolean> large = client.async(() -> client.echoes(peer, size, REQUEST_TIMEOUT));
         AsyncResult<Boolean> container =
@@ -200,8 +200,7 @@ record PathExplainer(
     }
 
     private boolean reaches(IpAddress container) {
-        // Connection tracking takes all pings of one agent for one exchange, and so do the counters
-        // of what is forwarded.
+        // Conntrack treats all pings of one agent as one flow, and so do the forwarding counters.
         host.sendNewFlow(container);
         return host.isAnswering(container, PING_TIMEOUT);
     }
@@ -229,7 +228,7 @@ record PathExplainer(
                                 "the last handshake with " + there + " was " + age + " s ago"));
     }
 
-    /// Where the peer was asked, and what came of it.
+    /// The step that lists which of the peer's endpoints replied to probes.
     private Step answering(String here, Member peer) {
         PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();

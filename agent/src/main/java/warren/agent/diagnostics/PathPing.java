@@ -16,12 +16,11 @@ import warren.control.Message;
 import warren.control.PingReport;
 import warren.net.IpAddress;
 
-/// Measures the delay of the path to a node and, if a member relays, of both its parts.
-/// Thread-safe.
+/// Measures the latency of the path to a node and, if it is relayed, of both legs. Thread-safe.
 record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient client) {
     private static final int PINGS = 5;
 
-    /// After this many lost ones in all, nothing more is sent.
+    /// Pinging stops after this many losses in total.
     private static final int LOST = 2;
 
     /// @param container an address on the peer; null for the peer itself

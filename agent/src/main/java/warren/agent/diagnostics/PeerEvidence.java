@@ -18,9 +18,9 @@ import warren.control.PathSide;
 /// @param secrets what join exchanges showed about its cluster secrets; null if no mismatch
 /// @param unresolved the host names among its endpoints for which this host gets no address
 /// @param successor the node, possibly this one, that now advertises its endpoints; null if none
-/// does
+///     does
 /// @param remote what its agent reports, asked directly or through another member; null if it could
-/// not be asked
+///     not be asked
 record PeerEvidence(
         SilentPeer silentPeer,
         Instant tested,

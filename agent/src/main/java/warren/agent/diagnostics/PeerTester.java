@@ -56,13 +56,13 @@ record PeerTester(
         Rejoiner rejoiner,
         DiagnosticClient client,
         int tunnelPort) {
-    /// A peer that answers within this time is spared the other tests.
+    /// A peer that answers within this time skips the other tests.
     private static final Duration QUICK = Duration.ofMillis(200);
 
     /// How many members are asked to forward a request.
     private static final int FORWARDERS = 3;
 
-    /// The tunnel's counters are read this late at most.
+    /// The tunnel's counters are at most this old.
     private static final Duration COUNTER_DELAY = Duration.ofSeconds(6);
 
     /// A running peer sends a gossip ping or a handshake within this time.

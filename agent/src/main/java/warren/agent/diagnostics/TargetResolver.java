@@ -25,7 +25,8 @@ import warren.net.IpAddress;
 /// @param containers returns the addresses of the containers with a name, on any node
 record TargetResolver(
         LiveMap map, GossipLoop gossip, Function<String, List<IpAddress>> containers) {
-    /// IPv6 with an IPv4 address at its end. Members may ask for texts of any length.
+    /// The length of an IPv6 address with an embedded IPv4 address. Members may send text of any
+    /// length.
     private static final int LONGEST_ADDRESS = 45;
 
     /// One end of a path.
@@ -84,7 +85,7 @@ record TargetResolver(
         return at(found.getFirst());
     }
 
-    /// The same place in words that mean it on every node.
+    /// Translates a target into a form that means the same on every node.
     String portable(String wanted) {
         try {
             IpAddress address = resolve(wanted).address();
@@ -121,7 +122,7 @@ record TargetResolver(
     private static RefusedException notFound(String wanted) {
         return new RefusedException(
                 new Problem(
-                        "no node or container named  " + wanted,
+                        "no node or container named " + wanted,
                         "run `warren peers` to list nodes, or specify a container by its"
                                 + " address"));
     }
@@ -139,7 +140,7 @@ record TargetResolver(
         return new Target(owner(address), address);
     }
 
-    /// Whether an address is the node's inside the tunnel, or one where it is reached outside.
+    /// Whether an address is the node's tunnel address or one of its underlay addresses.
     private boolean isNode(NodeRecord record, IpAddress address) {
         return NodeAddress.of(map.get().cluster().id(), record.id()).equals(address)
                 || SharedSubnets.addresses(record.content().endpoints()).contains(address);

@@ -19,7 +19,8 @@ import warren.cluster.node.NodeContent;
 import warren.control.Finding;
 import warren.net.IpPrefix;
 
-/// Finds nodes that meant to trust the same LAN as this one, and wrote another subnet. Pure.
+/// Finds nodes that meant to trust the same LAN as this one, but configured a different subnet.
+/// Pure.
 public final class TrustMismatches {
     private TrustMismatches() {}
 
@@ -39,7 +40,8 @@ public final class TrustMismatches {
         return SharedSubnets.addresses(node.endpoints()).stream().anyMatch(subnet::contains);
     }
 
-    /// The peers on trusted subnets that VXLAN does not reach, unless this host's firewall is why.
+    /// The peers on trusted subnets that VXLAN does not reach, unless this host's firewall is the
+    /// cause.
     public static @Nullable Finding vxlanBlocked(NetworkMap map, PacketFilter filter) {
         String names =
                 map.peers().stream()
@@ -61,8 +63,8 @@ public final class TrustMismatches {
         return path != null && path.vxlanBlocked();
     }
 
-    /// One sentence for each two subnets that share addresses, and with them the nodes of the
-    /// second. Nodes that share a subnet all the same are left out.
+    /// One finding for each pair of overlapping subnets, naming the peers that trust the second.
+    /// Peers that also share a subnet with this node are skipped.
     public static List<Finding> findings(MembersView view) {
         List<IpPrefix> own = view.own().content().trusted();
         Map<String, List<String>> nodes = new TreeMap<>();

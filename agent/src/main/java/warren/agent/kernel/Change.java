@@ -8,7 +8,7 @@ import warren.linux.route.Route;
 import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 
-/// One change of the network stack. Immutable.
+/// One change to the network stack. Immutable.
 public sealed interface Change {
     record AddLink(NewLink link) implements Change {}
 
@@ -16,18 +16,17 @@ public sealed interface Change {
 
     record DeleteLink(int link) implements Change {}
 
-    /// Has a bridge's port exchange no frames with others that are isolated too.
+    /// Isolates a bridge port, so that it exchanges no frames with other isolated ports.
     record IsolatePort(int link) implements Change {}
 
     record AddAddress(AssignedAddress address) implements Change {}
 
     record DeleteAddress(AssignedAddress address) implements Change {}
 
-    /// Adds a route; fails where there is one to the same destination in the same table and
-    /// priority, which is another's.
+    /// Adds a route. Fails if another program has one with the same destination, table and metric.
     record AddRoute(Route route) implements Change {}
 
-    /// Puts a route in the place of one of ours.
+    /// Replaces one of Warren's routes.
     record ReplaceRoute(Route route) implements Change {}
 
     record DeleteRoute(Route route) implements Change {}
@@ -36,7 +35,7 @@ public sealed interface Change {
 
     record DeleteRule(RuleEntry rule) implements Change {}
 
-    /// Adds a peer, or changes where it is.
+    /// Adds a peer, or changes its underlay address.
     record SetPeer(VxlanPeer peer) implements Change {}
 
     record DeletePeer(VxlanPeer peer) implements Change {}

@@ -11,13 +11,13 @@ import warren.linux.route.Route;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpPrefix;
 
-/// How Warren's part of the network stack should be. Immutable.
+/// The desired state of Warren's part of the network stack. Immutable.
 ///
-/// @param links Warren's links that are there, and how each should be set
-/// @param settings kernel settings of links
-/// @param addresses all that Warren's links should have, link-local ones of the kernel apart
-/// @param routes all of Warren's protocol number
-/// @param peers all of the [VxlanDevice], which goes where it is not among the links
+/// @param links Warren's existing links and their MTUs
+/// @param settings per-link sysctls
+/// @param addresses all addresses of Warren's links, except the kernel's link-local ones
+/// @param routes all routes with Warren's protocol number
+/// @param peers all peers of the [VxlanDevice], which is deleted if it is not among the links
 public record DesiredState(
         List<DesiredLink> links,
         List<Setting> settings,
@@ -32,17 +32,17 @@ public record DesiredState(
         peers = List.copyOf(peers);
     }
 
-    /// That nothing of Warren's is left but its links.
+    /// The state in which nothing of Warren's remains but its links.
     public static DesiredState nothing() {
         return new Builder().build();
     }
 
-    /// One of Warren's links: up, and of this MTU.
+    /// One of Warren's links: up, with this MTU.
     public record DesiredLink(int link, int mtu) {}
 
     public record Setting(LinkSetting setting, String link, int value) {}
 
-    /// Collects a wish. Confined to one thread.
+    /// Collects a desired state. Confined to one thread.
     static final class Builder {
         final List<DesiredLink> links = new ArrayList<>();
         final List<Setting> settings = new ArrayList<>();

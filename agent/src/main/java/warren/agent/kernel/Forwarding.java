@@ -9,12 +9,12 @@ import warren.linux.route.Link;
 import warren.linux.sysctl.LinkSetting;
 import warren.linux.sysctl.Sysctl;
 
-/// What containers need of the links to the outside: that these forward, and that the host goes on
-/// hearing routers, which one that forwards ignores unless told otherwise (`accept_ra` 2).
+/// Enables forwarding on the uplinks for containers. A host that forwards ignores router
+/// advertisements, so this also sets `accept_ra` to 2.
 ///
-/// What Warren switched on is marked where it is, by the `tag` that the kernel keeps of each link
-/// for whoever wants one. So the mark lasts as long as the setting: beyond the agent, not beyond
-/// the machine's restart.
+/// Warren marks each link on which it enabled forwarding with the `tag` sysctl, which the kernel
+/// keeps for any program's use. The mark therefore lasts as long as the setting: it survives an
+/// agent restart, but not a reboot.
 public final class Forwarding {
     private static final int OURS = 0x5752; // "WR"
 
@@ -27,9 +27,9 @@ public final class Forwarding {
         this.uplinks = new HostNetwork(actual).uplinks();
     }
 
-    /// The changes that switch it on, also for links that appeared since.
+    /// The changes that enable forwarding, including on new links.
     ///
-    /// @param kernel only asked for settings
+    /// @param kernel used only to read sysctls
     public static List<Change> on(Snapshot actual, Kernel kernel) throws IOException {
         Forwarding plan = new Forwarding(actual, kernel);
         boolean routes = plan.is(LinkSetting.IPV6_FORWARDING, Sysctl.ALL, 1);
@@ -39,19 +39,19 @@ public final class Forwarding {
             }
         }
         if (!routes) {
-            plan.take(LinkSetting.IPV6_FORWARDING, Sysctl.ALL);
+            plan.enable(LinkSetting.IPV6_FORWARDING, Sysctl.ALL);
         }
         for (String link : plan.uplinks) {
             if (plan.is(LinkSetting.IPV4_FORWARDING, link, 0)) {
-                plan.take(LinkSetting.IPV4_FORWARDING, link);
+                plan.enable(LinkSetting.IPV4_FORWARDING, link);
             }
         }
         return plan.changes;
     }
 
-    /// The changes that take back what Warren switched on.
+    /// The changes that disable what Warren enabled.
     ///
-    /// @param kernel only asked for settings
+    /// @param kernel used only to read sysctls
     public static List<Change> off(Snapshot actual, Kernel kernel) throws IOException {
         Forwarding plan = new Forwarding(actual, kernel);
         if (plan.isOurs(Sysctl.ALL)) {
@@ -72,9 +72,9 @@ public final class Forwarding {
         return plan.changes;
     }
 
-    /// Links that forward IPv4 for Warren's sake alone, or will: between them and others nothing
-    /// may pass that did not before. None on a host that was told to be a router, by Docker or its
-    /// administrator.
+    /// The links that forward IPv4 only because of Warren, or are about to. The ruleset must not
+    /// let them forward anything that they did not before. Empty if Docker or the administrator has
+    /// made the host a router.
     public static List<String> enabledByWarren(Snapshot actual, Kernel kernel) throws IOException {
         Forwarding plan = new Forwarding(actual, kernel);
         List<String> enabledByWarren = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class Forwarding {
         return Objects.equals(kernel.setting(setting, link), value);
     }
 
-    private void take(LinkSetting forwarding, String link) {
+    private void enable(LinkSetting forwarding, String link) {
         changes.add(new Change.Set(LinkSetting.IPV4_TAG, link, OURS));
         changes.add(new Change.Set(forwarding, link, 1));
     }

@@ -15,20 +15,20 @@ import warren.linux.route.Rule;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// What the network stack says of the network underneath: questions to a snapshot. Immutable.
+/// Queries about the underlay network, answered from a [Snapshot]. Immutable.
 public final class HostNetwork {
-    /// Bytes that a tunnel over IPv6 takes: 40 of IPv6, 8 of UDP, 32 of WireGuard. Over IPv4 it
-    /// would be 20 fewer, but a peer may change.
+    /// The tunnel's overhead in bytes over IPv6: 40 for IPv6, 8 for UDP and 32 for WireGuard. It is
+    /// 20 less over IPv4, but a peer may change family.
     public static final int OVERHEAD = 80;
 
-    /// Below it Linux takes IPv6 from a link: RFC 8200 section 5.
+    /// Below this, Linux disables IPv6 on a link: RFC 8200 section 5.
     public static final int MIN_MTU = 1280;
 
     /// The largest packet whose WireGuard datagram still fits UDP over IPv6.
     static final int MAX_MTU = 65535 - OVERHEAD;
 
-    /// Links that carry containers or other overlays, by the names their makers give them: what is
-    /// assigned to them is reachable by nobody else.
+    /// The usual names of links for containers and other overlays. Other hosts cannot reach their
+    /// addresses.
     private static final Pattern NOT_UNDERLAY =
             Pattern.compile(
                     "(docker|veth|br-[0-9a-f]{12}|cni|virbr|podman|flannel|cali|cilium|lxc|weave|nerdctl)"
@@ -37,12 +37,12 @@ public final class HostNetwork {
     private static final List<String> TUNNEL_KINDS =
             List.of("wireguard", "tun", "vxlan", "geneve", "dummy", "gre", "ipip", "sit", "ip6tnl");
 
-    /// What containers and virtual machines are connected to bridges by.
+    /// The kinds of link that connect containers and virtual machines to bridges.
     private static final List<String> INNER_KINDS = List.of("veth", "tun");
 
     private final Snapshot snapshot;
 
-    /// The main table's, without Warren's own: of those there is one for each peer.
+    /// The main table's routes, without Warren's own, of which there is one per peer.
     private final List<Route> mainRoutes;
 
     private final List<IpAddress> ownAddresses;
@@ -75,7 +75,7 @@ public final class HostNetwork {
                 .toList();
     }
 
-    /// Whether an address is one of this host, on whatever link.
+    /// Whether an address belongs to this host, on any link.
     public boolean has(IpAddress address) {
         return snapshot.addresses().stream().anyMatch(each -> each.address().equals(address));
     }
@@ -91,7 +91,8 @@ public final class HostNetwork {
         return link != null && isUnderlay(link) && lasting;
     }
 
-    /// Whether an address means no other single machine beyond this one's links.
+    /// Whether an address cannot identify a single remote host: wildcard, loopback, link-local or
+    /// multicast.
     public static boolean isLocal(InetAddress address) {
         return address.isAnyLocalAddress()
                 || address.isLoopbackAddress()
@@ -107,8 +108,8 @@ public final class HostNetwork {
                 && !isInner(link);
     }
 
-    /// Whether only containers or virtual machines of this host are reached by a link: by its name,
-    /// or because it is a bridge that nothing else is connected to.
+    /// Whether a link leads only to this host's containers or virtual machines, judging by its name
+    /// or, for a bridge, by its ports.
     private boolean isInner(Link link) {
         return NOT_UNDERLAY.matcher(link.name()).matches()
                 || ("bridge".equals(link.kind())
@@ -133,7 +134,7 @@ public final class HostNetwork {
                 && !isInner(link);
     }
 
-    /// Links to the outside, by name, including those of other VPNs.
+    /// The names of the links to external networks, including those of other VPNs.
     List<String> uplinks() {
         return snapshot.links().stream()
                 .filter(link -> (isUnderlay(link) || isOtherVpn(link)) && link.master() == 0)
@@ -156,13 +157,13 @@ public final class HostNetwork {
                 .anyMatch(route -> route.link() == link && route.destination().length() == 0);
     }
 
-    /// Whether the main table has a way to an address.
+    /// Whether the main table has a unicast route to an address.
     public boolean reaches(IpAddress address) {
         Route route = route(address);
         return route != null && route.type() == Route.Type.UNICAST;
     }
 
-    /// Whether an address is on a link of this host, without a gateway between.
+    /// Whether an address is on-link, and so needs no gateway.
     public boolean isNear(IpAddress address) {
         Route route = route(address);
         return route != null && route.type() == Route.Type.UNICAST && route.gateway() == null;
@@ -183,7 +184,7 @@ public final class HostNetwork {
         return link == null ? mtuOfLinks() : link.mtu();
     }
 
-    /// The MTU of the narrowest link. Used while no peer's address is known.
+    /// The smallest MTU of the underlay links. Used while no peer's address is known.
     public int mtuOfLinks() {
         return ownAddresses().stream()
                 .map(this::linkOf)
@@ -218,9 +219,8 @@ public final class HostNetwork {
         return longer > 0 || (longer == 0 && one.priority() < other.priority());
     }
 
-    /// A route of the host, in any table of the snapshot that a rule leads to, that shares
-    /// addresses with `network`; or null. The default route and Warren's own do not count, nor do
-    /// addresses of Warren's own links.
+    /// A route that overlaps `network`, in any table that a rule refers to; null if there is none.
+    /// Ignores default routes, Warren's own routes and the addresses of Warren's links.
     public @Nullable Route overlap(IpPrefix network) {
         return foreignRoutes(network).stream()
                 .filter(route -> !isDefault(route))
@@ -244,7 +244,7 @@ public final class HostNetwork {
         return route.destination().length() < 8;
     }
 
-    /// Nothing is sent by the routes of a table to which no rule leads.
+    /// A table that no rule refers to routes nothing.
     private boolean isLookedUp(Route route) {
         return route.table() == RtnetlinkConstants.RT_TABLE_MAIN
                 || route.table() == RtnetlinkConstants.RT_TABLE_LOCAL
@@ -258,7 +258,7 @@ public final class HostNetwork {
         return link != null && Snapshot.isOurs(link);
     }
 
-    /// One line that names a route as `ip route` would.
+    /// Formats a route as `ip route` would.
     public String describe(Route route) {
         Link link = snapshot.link(route.link());
         String via = route.gateway() == null ? "" : " via " + route.gateway();

@@ -12,24 +12,24 @@ import warren.linux.route.Rtnetlink;
 import warren.linux.sysctl.LinkSetting;
 import warren.linux.sysctl.Sysctl;
 
-/// Makes sure that this process can speak IPv6, which node addresses are.
+/// Ensures that this process can use IPv6, which node addresses need.
 ///
-/// The JDK looks once, when its network library is loaded, whether the host has any IPv6 address,
-/// and never speaks IPv6 where it has none (`IPv6_supported` in its `net_util_md.c`). A host with
-/// IPv6 switched off on every interface has none until the tunnel is up, which is too late. The
-/// first `FileChannel` loads that library too, so this class reads and writes by `java.io`.
+/// The JDK checks once, when it loads its network library, whether the host has an IPv6 address,
+/// and never uses IPv6 if not (`IPv6_supported` in `net_util_md.c`). A host with IPv6 disabled on
+/// every interface has none until the tunnel is up, which is too late. The first `FileChannel` also
+/// loads that library, so this class uses `java.io`.
 public final class Ipv6 {
-    /// One line an address of the namespace; not there where the kernel runs without IPv6.
+    /// One line per address in the namespace. Missing if the kernel runs without IPv6.
     private static final Path ADDRESSES = Path.of("/proc/net/if_inet6");
 
     private static final String LOOPBACK = "lo";
 
     private Ipv6() {}
 
-    /// Gives the loopback its address back where the host has no IPv6 address at all. To be called
-    /// before anything else uses the JDK's network classes, or reads a file.
+    /// Restores the loopback address if the host has no IPv6 address at all. Call it before
+    /// anything else uses the JDK's network classes or reads a file.
     ///
-    /// @throws IOException saying what to do where that is not possible
+    /// @throws IOException with a remedy, if that is not possible
     public static void ensure() throws IOException {
         if (!Files.exists(ADDRESSES)) {
             throw new IOException(

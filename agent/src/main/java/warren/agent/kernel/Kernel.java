@@ -10,22 +10,22 @@ import warren.linux.route.RuleEntry;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 
-/// What the agent asks of the node's network stack. Confined to the reconcile loop.
+/// The agent's interface to the node's network stack. Confined to the reconcile loop.
 public interface Kernel extends AutoCloseable {
-    /// The alias (`ip link set … alias`) of every link that Warren made.
+    /// The alias (`ip link set … alias`) of every link that Warren created.
     String ALIAS = "warren";
 
-    /// What there is now, of the routes those in the main table, and no rules.
+    /// The current state, with only the main routing table and no rules.
     Snapshot snapshot() throws IOException;
 
-    /// The same with the rules and the routes of every table, the host's own addresses among them.
+    /// Like [#snapshot], with the rules and all routing tables, including the local one.
     Snapshot everything() throws IOException;
 
     /// Null if no link has the name.
     @Nullable Link link(String name) throws IOException;
 
-    /// The route that a packet from this host to an address takes now, by all rules and tables;
-    /// null where there is none.
+    /// The route that a packet from this host to an address takes now, after all rules and tables;
+    /// null if there is none.
     @Nullable Route routeTo(IpAddress address) throws IOException;
 
     /// The policy rules, in order for each family; none if the kernel lacks policy routing.
@@ -34,14 +34,14 @@ public interface Kernel extends AutoCloseable {
     /// Whether a VXLAN device sends from ports 512 to 1023, as a new one does.
     boolean hasPrivilegedSourcePorts(Link vxlan) throws IOException;
 
-    /// Makes one change. Making it again changes nothing.
+    /// Applies one change. Idempotent.
     void apply(Change change) throws IOException;
 
     /// Removes the IPv6 policy rules that commit 4000774 added for each container. They would block
     /// a later container with the same name and another address.
     void removeObsoleteRules() throws IOException;
 
-    /// A link's setting, or null where the link has no such setting, as without IPv6.
+    /// A link's setting, or null if the link has no such setting, as without IPv6.
     @Nullable Integer setting(LinkSetting setting, String link) throws IOException;
 
     @Override

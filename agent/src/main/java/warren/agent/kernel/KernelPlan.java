@@ -20,9 +20,9 @@ import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The changes between what is and what should be, in the order in which the kernel takes them:
-/// settings, links, addresses, peers, routes. A link is set up only after its settings: what comes
-/// in by a container's is not trusted. Peers go after the routes by them, so that no packet is
+/// Computes the changes from the actual to the desired state, in the order that the kernel needs:
+/// settings, links, addresses, peers, routes. A link comes up only after its settings, because
+/// traffic from containers is untrusted. Peers are deleted after their routes, so that no packet is
 /// lost.
 public final class KernelPlan {
     private static final int STRICT_RP_FILTER = 1;
@@ -36,7 +36,7 @@ public final class KernelPlan {
         this.actual = actual;
     }
 
-    /// @param kernel only asked for settings
+    /// @param kernel used only to read sysctls
     public static List<Change> changes(DesiredState desired, Snapshot actual, Kernel kernel)
             throws IOException {
         KernelPlan plan = new KernelPlan(desired, actual);
@@ -49,8 +49,8 @@ public final class KernelPlan {
         return plan.changes;
     }
 
-    /// The changes after which nothing is forwarded for the overlay network: all of Warren's links
-    /// down. Its routes that lead nowhere stay.
+    /// The changes that stop all overlay traffic by taking Warren's links down. Its unreachable
+    /// routes stay.
     public static List<Change> closed(Snapshot actual) {
         return actual.links().stream()
                 .filter(link -> Snapshot.isOurs(link) && link.up())
@@ -181,7 +181,7 @@ public final class KernelPlan {
         }
     }
 
-    /// What the kernel tells routes apart by.
+    /// The fields that identify a route to the kernel.
     private record RouteKey(IpPrefix destination, int table, int priority) {
         static RouteKey of(Route route) {
             int table =
@@ -192,8 +192,8 @@ public final class KernelPlan {
         }
     }
 
-    /// What of a route can differ from the wish. The kernel names a link even for routes that lead
-    /// nowhere (`lo`, for IPv6), which says nothing.
+    /// The fields in which a route can differ from the desired one. The link of an unreachable
+    /// route is ignored: the kernel reports `lo` for IPv6.
     private record RouteValue(
             Route.Type type,
             @Nullable IpAddress gateway,
@@ -201,11 +201,11 @@ public final class KernelPlan {
             @Nullable IpAddress source,
             int mtu) {
         static RouteValue of(Route route) {
-            boolean leads = route.type() == Route.Type.UNICAST;
+            boolean unicast = route.type() == Route.Type.UNICAST;
             return new RouteValue(
                     route.type(),
                     route.gateway(),
-                    leads ? route.link() : 0,
+                    unicast ? route.link() : 0,
                     route.source(),
                     route.mtu());
         }

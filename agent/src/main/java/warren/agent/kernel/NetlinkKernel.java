@@ -152,13 +152,13 @@ public final class NetlinkKernel implements Kernel {
         try {
             rtnetlink.isolate(port);
         } catch (NetlinkException e) {
-            if (e.errno() != Errno.ENODEV) { // its container has just ended
+            if (e.errno() != Errno.ENODEV) { // its container has just exited
                 throw e;
             }
         }
     }
 
-    /// Writes nothing where the link is gone by now.
+    /// Ignores a link that has disappeared.
     private static void write(Sysctl setting, int value) throws IOException {
         try {
             setting.write(value);

@@ -14,17 +14,17 @@ import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// What a node's part of the overlay network needs of the network stack, all of it, from plain
-/// facts. Immutable; [#desiredState] is pure.
+/// Derives the complete desired state of a node's network stack from its inputs. Immutable;
+/// [#desiredState] is pure.
 ///
 /// @param tunnel the tunnel's link
-/// @param vxlan the [VxlanDevice]; null where no peer is reached by it
-/// @param mtu of the tunnel and of every container: the largest that any peer takes
+/// @param vxlan the [VxlanDevice]; null if no peer uses it
+/// @param mtu of the tunnel and of every container: the largest of all paths
 /// @param nodes the prefix of all node addresses
 /// @param nodeAddress this node's own
 /// @param overlay the overlay network's prefixes, IPv4 and IPv6
-/// @param hostAddresses the node's own addresses in the overlay network, one a family at most: the
-///     source of what the node itself sends to containers
+/// @param hostAddresses the node's own addresses in the overlay network, at most one per family:
+///     the source addresses of its own traffic to containers
 /// @param peers the other nodes
 /// @param containers this node's own
 public record NodeNetwork(
@@ -40,10 +40,10 @@ public record NodeNetwork(
 
     /// Another node.
     ///
-    /// @param prefixes what it owns of the overlay network
+    /// @param prefixes its prefixes in the overlay network
     /// @param mtu of packets to it
-    /// @param remote where on the underlay it takes containers' packets by VXLAN; null for who is
-    ///     sent them through the tunnel
+    /// @param remote its underlay address for container traffic over VXLAN; null if that traffic
+    ///     uses the tunnel
     public record Peer(
             IpAddress nodeAddress, List<IpPrefix> prefixes, int mtu, @Nullable IpAddress remote) {
         public Peer {
@@ -51,7 +51,7 @@ public record NodeNetwork(
         }
     }
 
-    /// Where a container is plugged in.
+    /// A container's attachment to the host.
     ///
     /// @param host the host's end of the pair
     /// @param gateways see [#gateways]
@@ -61,7 +61,7 @@ public record NodeNetwork(
         }
     }
 
-    /// What the names of the host's links to containers begin with.
+    /// The name prefix of the host's links to containers.
     public static final String CONTAINER_LINKS = "wr";
 
     /// Docker's bridge for the default route of containers whose networks provide none.
@@ -73,7 +73,7 @@ public record NodeNetwork(
 
     public static final IpAddress GATEWAY_IPV6 = IpAddress.parse("fe80::1");
 
-    /// The gateways by which Docker's containers reach a network, IPv4 and IPv6. Every separate
+    /// The gateways by which Docker's containers reach a network, IPv4 and IPv6. Every isolated
     /// network has its own, because Docker refuses a container two routes to the same gateway.
     public static List<IpAddress> gateways(ContainerNetwork network) {
         return List.of(
@@ -81,12 +81,12 @@ public record NodeNetwork(
                 IpAddress.v6(GATEWAY_IPV6.high(), GATEWAY_IPV6.low() + network.number()));
     }
 
-    /// The kernel's default metric of IPv6 routes, said for IPv4 too, so that what is listed equals
-    /// what was asked for.
+    /// The kernel's default metric of IPv6 routes, set for IPv4 too, so that the kernel lists
+    /// routes as they were requested.
     private static final int METRIC = 1024;
 
-    /// What nobody owns leads nowhere, instead of to the default route and out of the house, and
-    /// while the tunnel is down everything does.
+    /// The metric of the unreachable routes. Without them, unclaimed addresses, and all addresses
+    /// while the tunnel is down, would follow the default route and leave the host.
     private static final int LAST_METRIC = 1_000_000;
 
     public DesiredState desiredState() {
@@ -110,14 +110,14 @@ public record NodeNetwork(
         return desired.build();
     }
 
-    /// What one further container needs.
+    /// The additional state for one container.
     public DesiredState desiredState(Port port) {
         DesiredState.Builder desired = new DesiredState.Builder();
         container(desired, port);
         return desired.build();
     }
 
-    /// A route of its own for the node's address only where that has something to say.
+    /// The peer's node address gets a route of its own only if it needs a lower MTU.
     private void peer(DesiredState.Builder desired, Peer peer) {
         VxlanPeer near =
                 vxlan == null || peer.remote() == null
@@ -139,8 +139,8 @@ public record NodeNetwork(
         }
     }
 
-    /// Returns 0 if the link's MTU fits the peer. IPv6 cannot use less than 1280. If the path takes
-    /// less, the tunnel's datagrams are fragmented.
+    /// Returns 0 if the link's MTU fits the peer. IPv6 cannot use less than 1280. If the path MTU
+    /// is lower, the tunnel's datagrams are fragmented.
     private int routeMtu(Peer peer, IpPrefix prefix) {
         int fitting =
                 prefix.address().isV4() ? peer.mtu() : Math.max(peer.mtu(), HostNetwork.MIN_MTU);
@@ -168,7 +168,7 @@ public record NodeNetwork(
                 .forEach(host -> desired.addresses.add(address(link, host)));
     }
 
-    /// IPv4 forwards by the link a packet came in by, IPv6 only where `all` says so too: see
+    /// IPv4 forwarding depends on the ingress link's setting; IPv6 also needs that of `all`. See
     /// [Forwarding].
     private static void forwarding(DesiredState.Builder desired, Link link) {
         desired.set(LinkSetting.IPV6_FORWARDING, link, 1);
@@ -232,7 +232,7 @@ public record NodeNetwork(
                 && link.name().startsWith(CONTAINER_LINKS);
     }
 
-    /// What a link of Warren starts with: its mark.
+    /// The initial settings of a Warren link: the alias that marks it.
     public static LinkSettings marked() {
         return LinkSettings.NONE.withAlias(Kernel.ALIAS);
     }

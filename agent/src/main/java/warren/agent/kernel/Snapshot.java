@@ -8,7 +8,7 @@ import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.linux.route.Rule;
 
-/// The network stack at one moment, as it was listed. Immutable.
+/// The network stack at one moment. Immutable.
 ///
 /// @param peers those of the [VxlanDevice]
 public record Snapshot(
@@ -33,7 +33,7 @@ public record Snapshot(
         return links.stream().filter(link -> link.index() == index).findFirst().orElse(null);
     }
 
-    /// Whether Warren made this link.
+    /// Whether Warren created this link.
     public static boolean isOurs(Link link) {
         return Kernel.ALIAS.equals(link.alias());
     }

@@ -9,8 +9,8 @@ import warren.linux.route.NewLink;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The device that sends containers' packets unencrypted to peers on trusted subnets. Its VXLAN
-/// number and link addresses are computed from node addresses, so nodes need not exchange them.
+/// The device that sends containers' packets unencrypted to peers on trusted subnets. Its VNI and
+/// MAC addresses are computed from node addresses, so nodes need not exchange them.
 public final class VxlanDevice {
     /// Starts like the names of containers' links, so that the rules of `HostFirewall` cover it.
     public static final String NAME = "wrvx";

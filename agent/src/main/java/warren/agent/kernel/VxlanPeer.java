@@ -4,8 +4,8 @@ package warren.agent.kernel;
 import warren.linux.route.MacAddress;
 import warren.net.IpAddress;
 
-/// A node that is reached by the [VxlanDevice]: a neighbour on it, and where the frames to that
-/// neighbour go. Immutable.
+/// A node that is reached through the [VxlanDevice]: a neighbour entry and its FDB entry.
+/// Immutable.
 ///
 /// @param link index of the device
 /// @param gateway of the routes to it; link-local

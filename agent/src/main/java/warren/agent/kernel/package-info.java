@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The node's network stack as the agent sees it: what is there ([Snapshot]), what should be there
-/// ([DesiredState]), and the pure comparison of the two ([KernelPlan]) that yields the changes to
-/// make.
-/// Nothing that Warren did not make is ever removed: its links carry the alias `warren`, its routes
-/// Warren's protocol number. Of the host's own settings, only forwarding changes ([Forwarding]).
+/// The node's network stack: the actual state ([Snapshot]), the desired state ([DesiredState]), and
+/// the pure comparison that yields the changes ([KernelPlan]). Warren removes only what it created:
+/// its links carry the alias `warren`, and its routes Warren's protocol number. The only host
+/// setting that it changes is forwarding ([Forwarding]).
 @NullMarked
 package warren.agent.kernel;
 

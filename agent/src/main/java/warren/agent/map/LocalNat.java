@@ -10,17 +10,18 @@ import warren.net.Endpoint;
 
 /// The NAT between this node and others. Immutable.
 ///
-/// @param outside this node's endpoint beyond it
-/// @param symmetric whether it gives this node another port for each other node
-/// @param advertised whether others may know the endpoint yet. They hear it together with this
-/// node's
-///     relays: then they have it open its NAT before they send anything there
+/// @param outside this node's public endpoint
+/// @param symmetric whether it maps a different port for each destination
+/// @param advertised whether the endpoint may be published yet. It is published together with this
+///     node's relays, so that peers start hole punching through a relay before they send anything
+///     there
 public record LocalNat(Endpoint outside, boolean symmetric, boolean advertised) {
-    /// The endpoint is the one that most members see. A symmetric NAT shows each another port; then
-    /// it is always the same member's. One member alone is not believed against others.
+    /// Picks the endpoint that most members see. Behind a symmetric NAT each sees a different port,
+    /// and the first member's wins. A single member is ignored if another contradicts it.
     ///
-    /// @param seen where members see this node that see no address of its own, in their order
-    /// @param denied whether another one does see such an address
+    /// @param seen this node's endpoint as seen by each member that sees a translated address, in a
+    ///     stable order
+    /// @param denied whether another member sees one of this host's own addresses
     /// @return null if there is no NAT
     public static @Nullable LocalNat of(List<Endpoint> seen, boolean denied, boolean advertised) {
         if (seen.isEmpty()) {

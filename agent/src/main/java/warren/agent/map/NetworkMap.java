@@ -26,7 +26,7 @@ public final class NetworkMap {
     /// WireGuard pads packets to a multiple of this: whitepaper section 5.4.6.
     private static final int PADDING = 16;
 
-    /// What follows from the members alone.
+    /// The part that depends only on the members.
     private record Index(
             MembersView view, Map<NodeId, Member> byId, List<Member> peers, AddressOwners owners) {}
 

@@ -37,7 +37,7 @@ public final class SharedSubnets {
                 .toList();
     }
 
-    /// Those that are addresses, and not names.
+    /// The IP addresses among the endpoints, without DNS names.
     public static List<IpAddress> addresses(List<HostPort> endpoints) {
         return endpoints.stream().filter(HostPort::isLiteral).map(HostPort::address).toList();
     }

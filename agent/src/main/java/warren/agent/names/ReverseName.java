@@ -5,14 +5,14 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 
-/// The names by which DNS asks for an address: RFC 1035 section 3.5, RFC 3596 section 2.5.
+/// Parses the names of reverse DNS queries: RFC 1035 section 3.5, RFC 3596 section 2.5.
 final class ReverseName {
     private static final String V4 = "([0-9]{1,3}[.]){4}in-addr[.]arpa";
     private static final String V6 = "([0-9a-f][.]){32}ip6[.]arpa";
 
     private ReverseName() {}
 
-    /// Null if it is no address's name.
+    /// Null if it is not the reverse name of an address.
     ///
     /// @param name in lower case
     static @Nullable IpAddress parse(String name) {

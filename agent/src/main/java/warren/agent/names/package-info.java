@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Answers the DNS questions of this node's containers: the names of all containers and nodes from
-/// what gossip knows, everything else by the host's own resolvers. `docs/dns.md` has the rules.
+/// Answers the DNS queries of this node's containers. Container and node names come from gossip;
+/// other queries go to the host's resolvers. `docs/dns.md` has the rules.
 @NullMarked
 package warren.agent.names;
 

@@ -13,14 +13,14 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Orders the endpoints at which a peer may be reached. Pure, except that it looks up DNS
-/// names.
+/// Orders the endpoints at which a peer may be reached. Pure, except that it looks up DNS names.
 ///
 /// @param overlay prefixes within the tunnel: never an endpoint, or the tunnel would carry itself
 record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> overlay) {
 
-    /// What a node announced and where it was seen, best first: seen and announced, on a link of
-    /// ours, in the order announced. Where it was seen alone comes last, since a NAT may be there.
+    /// Returns a peer's endpoints, best first: both announced and observed, then on-link, then the
+    /// other announced ones in their order. An address that was only observed comes last, because
+    /// it may be a NAT's.
     List<Endpoint> of(List<HostPort> announced, @Nullable IpAddress observed, long nowNanos) {
         Set<Endpoint> all = new LinkedHashSet<>();
         for (HostPort each : announced) {
@@ -34,7 +34,7 @@ record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> over
         all.removeIf(each -> overlay.stream().anyMatch(it -> it.contains(each.address())));
         List<Endpoint> usable = new ArrayList<>(all);
         usable.removeIf(each -> !underlay.reaches(each.address()));
-        // Routes may lie in other tables: then the order alone has to do.
+        // The routes may be in other tables, so keep all endpoints if none has one.
         List<Endpoint> sorted = usable.isEmpty() ? new ArrayList<>(all) : usable;
         sorted.sort(Comparator.comparingInt(each -> rank(each, announced, observed)));
         return List.copyOf(sorted);
@@ -42,10 +42,10 @@ record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> over
 
     private int rank(Endpoint each, List<HostPort> announced, @Nullable IpAddress observed) {
         boolean seen = each.address().equals(observed);
-        boolean said =
+        boolean isAnnounced =
                 announced.stream()
                         .anyMatch(one -> !one.isLiteral() || one.address().equals(each.address()));
-        if (seen && said) {
+        if (seen && isAnnounced) {
             return 0;
         }
         return seen ? 3 : underlay.isNear(each.address()) ? 1 : 2;

@@ -12,31 +12,31 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import warren.net.IpAddress;
 
-/// Addresses of DNS names without waiting for them: an unknown name is looked up in the background,
-/// and known to the next who asks. Thread-safe.
+/// A non-blocking cache of DNS lookups: an unknown name is resolved in the background, and later
+/// calls get the result. Thread-safe.
 final class EndpointNames {
-    /// Long enough to ask little, short enough to follow a host that moves.
+    /// Long enough to keep queries rare, short enough to follow a host that moves.
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// Of one name. Each is sent questions, so a member must not be able to name thousands.
+    /// Per name. Each address is probed, so a member must not be able to list thousands.
     private static final int MAX_ADDRESSES = 4;
 
-    /// Names to know at once. A thousand members have four each at most.
+    /// The size of the cache. A thousand members have four each at most.
     private static final int MAX_NAMES = 5000;
 
     private static final int RESOLVERS = 4;
     private static final int IDLE_SECONDS = 10;
 
-    private record Entry(List<IpAddress> addresses, long askedNanos) {}
+    private record Entry(List<IpAddress> addresses, long lookupNanos) {}
 
     private final Map<String, Entry> known = new ConcurrentHashMap<>();
     private final Runnable onChange;
 
-    /// The system's resolver blocks its thread for as long as a name server is silent: on virtual
-    /// threads a few silent ones would stop all that runs on these.
+    /// Platform threads, because the system resolver blocks while a name server is silent. A few
+    /// such lookups would pin all carriers of virtual threads.
     private final ThreadPoolExecutor resolvers;
 
-    /// @param onChange called on any thread when a name has got other addresses
+    /// @param onChange called on any thread when a name's addresses have changed
     EndpointNames(Runnable onChange) {
         this.onChange = onChange;
         this.resolvers =
@@ -50,26 +50,26 @@ final class EndpointNames {
         resolvers.allowCoreThreadTimeOut(true);
     }
 
-    /// What the name resolved to last; empty while that is not known.
+    /// The name's last known addresses; empty until a lookup succeeds.
     List<IpAddress> addresses(String name, long nowNanos) {
         Entry entry = known.get(name);
         List<IpAddress> last = entry == null ? List.of() : entry.addresses();
-        if (entry == null ? !isFull(nowNanos) : nowNanos - entry.askedNanos() > KEEP_NANOS) {
+        if (entry == null ? !isFull(nowNanos) : nowNanos - entry.lookupNanos() > KEEP_NANOS) {
             known.put(name, new Entry(last, nowNanos));
-            resolvers.execute(() -> ask(name, last, nowNanos));
+            resolvers.execute(() -> lookUp(name, last, nowNanos));
         }
         return last;
     }
 
-    /// Forgets what nobody asks for any more where there is no room.
+    /// Evicts unused names first if the cache is full.
     private boolean isFull(long nowNanos) {
         if (known.size() >= MAX_NAMES) {
-            known.values().removeIf(each -> nowNanos - each.askedNanos() > 2 * KEEP_NANOS);
+            known.values().removeIf(each -> nowNanos - each.lookupNanos() > 2 * KEEP_NANOS);
         }
         return known.size() >= MAX_NAMES;
     }
 
-    private void ask(String name, List<IpAddress> last, long nowNanos) {
+    private void lookUp(String name, List<IpAddress> last, long nowNanos) {
         try {
             List<IpAddress> found =
                     Arrays.stream(InetAddress.getAllByName(name))
@@ -82,7 +82,7 @@ final class EndpointNames {
                 onChange.run();
             }
         } catch (UnknownHostException _) {
-            // What was known stays; the name is asked for again in a minute.
+            // Keep the last addresses, and retry in a minute.
         }
     }
 }

@@ -70,16 +70,16 @@ final class PathFinder {
     private @Nullable Topology topology;
     private PathSnapshot snapshot = PathSnapshot.NONE;
 
-    /// Whether [#arrange] has something to do that no summary shows.
+    /// Whether [#recompute] has work that no summary shows.
     private boolean changed;
 
-    private long arrangeNanos;
+    private long recomputeNanos;
     private long trustKnownNanos;
 
     PathFinder(Outbox outbox, long nowNanos) {
         this.outbox = outbox;
         this.startNanos = nowNanos;
-        this.arrangeNanos = nowNanos;
+        this.recomputeNanos = nowNanos;
         this.trustKnownNanos = nowNanos;
     }
 
@@ -113,7 +113,7 @@ final class PathFinder {
         }
         if (before != null
                 && !before.underlay().ownAddresses().equals(next.underlay().ownAddresses())) {
-            relays.remind(nowNanos); // this node has moved, and no member knows where to
+            relays.reregister(nowNanos); // this node has moved, and must register its new address
             peers.values().forEach(peer -> peer.path().moved(nowNanos));
         }
     }
@@ -144,7 +144,7 @@ final class PathFinder {
         }
         return from.address().equals(inside(peer))
                 ? peer.path().called(nowNanos)
-                : peer.path().askedFrom(from.withoutSource(), nowNanos);
+                : peer.path().probedFrom(from.withoutSource(), nowNanos);
     }
 
     private IpAddress inside(Peer peer) {
@@ -180,7 +180,7 @@ final class PathFinder {
                     send(peer, tunnel, Purpose.REACH, 0);
                 }
             }
-            case CALL -> peer.path().answeredInside(nowNanos);
+            case CALL -> peer.path().callReplied(nowNanos);
         }
         return true;
     }
@@ -203,14 +203,14 @@ final class PathFinder {
             }
         }
         relays.use(inUse, nowNanos);
-        if (arrangeNanos - nowNanos > 0) {
-            return Deadlines.earlier(arrangeNanos, dueNanos(nowNanos));
+        if (recomputeNanos - nowNanos > 0) {
+            return Deadlines.earlier(recomputeNanos, dueNanos(nowNanos));
         }
-        arrangeNanos = nowNanos + peers.size() * PAUSE_NANOS;
+        recomputeNanos = nowNanos + peers.size() * PAUSE_NANOS;
         boolean unadvertised = snapshot.nat() != null && !snapshot.nat().advertised();
         if ((renew(nowNanos) || selector.isStale() || changed || unadvertised)
                 && topology != null) {
-            arrange(topology.self(), nowNanos);
+            recompute(topology.self(), nowNanos);
         }
         return dueNanos(nowNanos);
     }
@@ -254,11 +254,11 @@ final class PathFinder {
     }
 
     /// Selects relays, tells each peer which it may use, and updates the snapshot.
-    private void arrange(NodeId self, long nowNanos) {
+    private void recompute(NodeId self, long nowNanos) {
         changed = false;
         selector.select(self, nowNanos);
         for (Peer peer : peers.values()) {
-            peer.path().know(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
+            peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
         }
         snapshot = describe(nowNanos);
     }
@@ -272,7 +272,8 @@ final class PathFinder {
                                 .flatMap(it -> Stream.ofNullable(it.summary().outside()))
                                 .toList(),
                         peers.values().stream().anyMatch(Peer::seesNoNat),
-                        !selector.named().isEmpty() || nowNanos - startNanos >= Peer.AWAITED_NANOS);
-        return new PathSnapshot(paths, selector.named(), nat);
+                        !selector.announced().isEmpty()
+                                || nowNanos - startNanos >= Peer.AWAITED_NANOS);
+        return new PathSnapshot(paths, selector.announced(), nat);
     }
 }

@@ -19,8 +19,8 @@ import warren.net.PeerState;
 
 /// Everything that path discovery knows about one member. Confined to the `paths` loop.
 final class Peer {
-    /// How long a new peer behind a NAT waits for an endpoint that answers a probe. A handshake
-    /// sent in vain would cost it five seconds.
+    /// How long a new peer behind a NAT waits for an endpoint that answers a probe. A lost
+    /// handshake would cost it five seconds.
     static final long AWAITED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /// How long a member that others reach is unreachable before this node looks for relays.

@@ -27,7 +27,7 @@ import warren.net.PeerState;
 /// An endpoint that WireGuard learns by roaming counts as in use, and is kept while it works or
 /// carries no traffic.
 final class PeerPath {
-    /// Better ones first.
+    /// In order of preference.
     enum Kind {
         /// On a subnet that both nodes trust, where VXLAN may follow WireGuard.
         TRUSTED,
@@ -38,44 +38,46 @@ final class PeerPath {
         RELAY
     }
 
-    /// Questions to send now.
+    /// The probes to send now.
     ///
-    /// @param direct endpoints to ask
-    /// @param hops how many routers the questions may pass; 0 for no limit. Those that end on their
-    ///     way open this node's NAT, and are not seen by the peer's
-    /// @param call whether to ask the peer through the tunnel too, so that it asks this node
+    /// @param direct the endpoints to probe
+    /// @param hops the probes' TTL; 0 for the default. For hole punching, low-TTL probes create a
+    ///     mapping in this node's NAT and expire before they reach the peer's
+    /// @param call whether to also send a call: a probe through the tunnel that makes the peer
+    ///     probe this node
     record Round(List<Endpoint> direct, int hops, boolean call) {
         static final Round NONE = new Round(List.of(), 0, false);
     }
 
-    /// How long direct endpoints have to answer: of a peer that waits for its first, and of others.
+    /// How long direct endpoints have to reply: on first contact or after a relay has failed, and
+    /// otherwise.
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /// The same for a peer that nobody has sent anything to: there may be a thousand such.
+    /// The probe interval for a peer without traffic. There may be a thousand of those.
     private static final long IDLE_REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
 
-    /// How long a peer behind a NAT is not asked beyond it, while this node looks for a relay that
-    /// both use. Many routers take what arrives first for a conversation of their own, and then
-    /// give the peer another port for it.
-    private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /// How long the public endpoint of a peer behind NAT is not probed, while this node looks for a
+    /// common relay. Many routers create a conntrack entry for an unsolicited packet, and then map
+    /// the peer to a different port.
+    private static final long RELAY_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// How long a far endpoint that has answered waits for a near one.
+    /// How long a far endpoint that has replied waits for an on-link one.
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /// How much longer one end waits before it chooses the endpoint of a new session. If both begin
-    /// one at the same time, both fail, and WireGuard tries again after 5 s.
+    /// How much longer one end waits before it chooses the endpoint of a new session. If both ends
+    /// initiate at once, both handshakes fail, and WireGuard retries after 5 s.
     private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /// How long the peer may be silent behind a relay that works.
     private static final long RELAYED_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /// Without an agent, the peer's tunnel alone answers: within 10 s (whitepaper section 6.5).
+    /// Without an agent, only the peer's tunnel replies, within 10 s (whitepaper section 6.5).
     private static final long AGENTLESS_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    /// How long the tunnel may take to use what was chosen.
+    /// How long the tunnel may take to apply the chosen endpoint.
     private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -84,46 +86,47 @@ final class PeerPath {
     private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// Seconds from one attempt to use a better endpoint to the next; the last one repeats. A NAT
-    /// that took a question for a new conversation forgets that after 30 s of silence.
-    private static final int[] UPGRADES = {1, 4, 40, 120, 300, 900};
+    /// drops the conntrack entry of an unsolicited probe after 30 s of silence.
+    private static final int[] UPGRADE_SECONDS = {1, 4, 40, 120, 300, 900};
 
-    /// By attempt. A peer's NAT may be near or far.
+    /// The TTL for hole punching, by attempt. The distance to the peer's NAT is unknown.
     private static final int[] HOPS = {4, 8, 2};
 
     private final boolean upgrades;
     private final Function<Endpoint, Kind> kinds;
 
-    // Where the peer may be.
+    // The peer's known endpoints.
     private List<Endpoint> direct = List.of();
     private List<Endpoint> relays = List.of();
 
-    /// Whether it sits behind a NAT, and needs relays itself.
+    /// Whether it is behind a NAT, and needs relays itself.
     private boolean behindNat;
 
-    /// Whether others get answers from its agent.
+    /// Whether gossip lists it as alive.
     private boolean alive;
 
-    /// From where the peer has asked us: it may be the only port that its NAT has for us.
+    /// The source of the peer's last probe. It may be the only port that its NAT maps for this
+    /// node.
     private @Nullable Endpoint source;
 
-    // What the tunnel uses, and what came back.
+    // The endpoint in use, and whether it works.
     private @Nullable Endpoint current;
     private @Nullable Endpoint lastDirect;
     private final PeerActivity activity;
 
-    /// Whether the endpoint in use does not work as far as we know.
+    /// Whether the endpoint in use is presumed not to work.
     private boolean lost = true;
 
     private long lostNanos;
 
-    /// Whether the tunnel has ever got something from the peer.
+    /// Whether the tunnel has ever received anything from the peer.
     private boolean everReceived;
 
-    // The questions of the current attempt.
-    private boolean asking = true;
+    // The current probing attempt.
+    private boolean probing = true;
     private boolean calling;
 
-    /// Whether the peer has heard the call. Only then has it opened its NAT.
+    /// Whether the peer has received the call. Only then has it created a mapping in its NAT.
     private boolean callAnswered;
 
     private int round;
@@ -135,8 +138,8 @@ final class PeerPath {
 
     // When the next attempt may begin.
     private int attempts;
-    private long againNanos;
-    private long sentWhenAsked = -1;
+    private long nextAttemptNanos;
+    private long sentAtAttempt = -1;
 
     // The endpoint that the tunnel has yet to use. The timeout starts at the next observation.
     private @Nullable Endpoint pending;
@@ -150,9 +153,9 @@ final class PeerPath {
     private long trialBytes;
     private boolean trialUsed;
 
-    /// @param upgrades whether this end changes to better endpoints. If both did, they would
-    ///     disturb each other
-    /// @param kinds of endpoints
+    /// @param upgrades whether this end switches to better endpoints. If both did, they would
+    ///     interfere
+    /// @param kinds classifies endpoints
     PeerPath(boolean upgrades, Function<Endpoint, Kind> kinds, long nowNanos) {
         this.upgrades = upgrades;
         this.kinds = kinds;
@@ -161,24 +164,24 @@ final class PeerPath {
         this.beganNanos = nowNanos;
         this.roundNanos = nowNanos - REPEAT_NANOS;
         this.dueNanos = nowNanos;
-        this.againNanos = nowNanos;
+        this.nextAttemptNanos = nowNanos;
     }
 
-    /// Updates where the peer may be.
+    /// Updates the peer's endpoints and relays.
     ///
-    /// @param usable relays that know this node, the pair's first choice first
-    void know(PeerEndpoints reach, List<Endpoint> usable, long nowNanos) {
-        boolean changed = !direct.equals(reach.direct());
-        direct = reach.direct();
+    /// @param usable the relays at which this node is registered, in the pair's order of preference
+    void update(PeerEndpoints endpoints, List<Endpoint> usable, long nowNanos) {
+        boolean changed = !direct.equals(endpoints.direct());
+        direct = endpoints.direct();
         relays = List.copyOf(usable);
-        behindNat = !reach.relays().isEmpty();
-        alive = reach.alive();
+        behindNat = !endpoints.relays().isEmpty();
+        alive = endpoints.alive();
         if (changed && lost) {
-            dueNanos = soon(nowNanos);
+            dueNanos = earliestRound(nowNanos);
             moved(nowNanos);
         } else if (changed && isRelayed()) {
             attempts = 0;
-            ask(nowNanos);
+            startAttempt(nowNanos);
         }
     }
 
@@ -202,15 +205,15 @@ final class PeerPath {
         } else if (!lost && activity.isUnanswered(nowNanos)) {
             lost = true;
             lostNanos = nowNanos;
-            ask(nowNanos);
+            startAttempt(nowNanos);
         }
     }
 
-    /// Notes that this node has other addresses. Better endpoints may be in reach now.
+    /// Notes that this node's addresses have changed, so that better endpoints may be reachable.
     void moved(long nowNanos) {
         attempts = 0;
-        againNanos = nowNanos;
-        sentWhenAsked = -1;
+        nextAttemptNanos = nowNanos;
+        sentAtAttempt = -1;
     }
 
     private void use(@Nullable Endpoint endpoint, long nowNanos) {
@@ -225,8 +228,8 @@ final class PeerPath {
             // A better one worked until now, or direct ones were never tried.
             boolean worse = before != null && now != null && now.compareTo(before) > 0;
             attempts = worse || isRelayed() ? 0 : 2;
-            againNanos = nowNanos + TimeUnit.SECONDS.toNanos(UPGRADES[attempts]);
-            sentWhenAsked = -1;
+            nextAttemptNanos = nowNanos + TimeUnit.SECONDS.toNanos(UPGRADE_SECONDS[attempts]);
+            sentAtAttempt = -1;
         }
     }
 
@@ -239,74 +242,74 @@ final class PeerPath {
         lost = false;
     }
 
-    private void ask(long nowNanos) {
-        asking = true;
+    private void startAttempt(long nowNanos) {
+        probing = true;
         calling = isRelayed();
         callAnswered = false;
         round = 0;
         found = null;
         beganNanos = nowNanos;
-        dueNanos = soon(nowNanos);
-        sentWhenAsked = activity.sentBytes();
+        dueNanos = earliestRound(nowNanos);
+        sentAtAttempt = activity.sentBytes();
     }
 
-    /// Notes that the peer has asked us from this endpoint.
+    /// Notes a probe that the peer sent from this endpoint.
     ///
     /// @return whether to call [#next] now
-    boolean askedFrom(Endpoint endpoint, long nowNanos) {
+    boolean probedFrom(Endpoint endpoint, long nowNanos) {
         boolean changed = !endpoint.equals(source) && !endpoint.equals(current);
         source = endpoint;
         callAnswered = true;
         boolean helps = changed && (lost || isRelayed());
         if (helps) {
-            join(nowNanos);
+            joinAttempt(nowNanos);
         }
         return helps;
     }
 
-    /// Notes that the peer has asked us through the tunnel: it tries to reach us directly.
+    /// Notes a call from the peer, which is trying to reach this node directly.
     ///
     /// @return whether to call [#next] now
     boolean called(long nowNanos) {
         if (isRelayed()) {
-            join(nowNanos);
+            joinAttempt(nowNanos);
         }
         return isRelayed();
     }
 
-    private void join(long nowNanos) {
-        if (!asking) {
-            ask(nowNanos);
+    private void joinAttempt(long nowNanos) {
+        if (!probing) {
+            startAttempt(nowNanos);
             calling = false;
         }
-        dueNanos = soon(nowNanos);
+        dueNanos = earliestRound(nowNanos);
     }
 
-    /// When to ask next where something is new: whatever a peer does, it is not asked more often.
-    private long soon(long nowNanos) {
+    /// The earliest time for the next round. This rate limit holds whatever the peer does.
+    private long earliestRound(long nowNanos) {
         return Deadlines.later(roundNanos + REPEAT_NANOS, nowNanos);
     }
 
-    /// Notes that the peer has answered through the tunnel.
-    void answeredInside(long nowNanos) {
+    /// Notes the peer's reply to a call.
+    void callReplied(long nowNanos) {
         callAnswered = true;
         heard(nowNanos);
     }
 
-    /// Notes that the peer has answered at this endpoint.
+    /// Notes a probe reply from this endpoint.
     void answered(Endpoint endpoint, long nowNanos) {
         if (endpoint.equals(current)) {
             heard(nowNanos);
-        } else if (asking && isWanted(endpoint) && isBetter(endpoint, found)) {
+        } else if (probing && isWanted(endpoint) && isBetter(endpoint, found)) {
             foundNanos =
                     nowNanos
                             + (isNear(endpoint) ? 0 : GRACE_NANOS)
-                            + (current == null ? delay() : 0);
+                            + (current == null ? headStartNanos() : 0);
             found = endpoint;
         }
     }
 
-    private long delay() {
+    private long headStartNanos() {
         return upgrades ? 0 : HEAD_START_NANOS;
     }
 
@@ -383,40 +386,40 @@ final class PeerPath {
         trialUsed = false;
     }
 
-    /// Returns what to ask now. Call it at [#dueNanos], and after any news.
+    /// Returns the probes to send now. Call it at [#dueNanos], and after any event.
     Round next(long nowNanos) {
-        if (asking) {
-            settle(nowNanos);
+        if (probing) {
+            finishIfDone(nowNanos);
         }
-        if (!asking && lost) {
+        if (!probing && lost) {
             fallBack(nowNanos);
         }
-        if (!asking && againNanos - nowNanos <= 0 && mayImprove()) {
-            ask(nowNanos);
+        if (!probing && nextAttemptNanos - nowNanos <= 0 && mayImprove()) {
+            startAttempt(nowNanos);
         }
-        return asking && dueNanos - nowNanos <= 0 ? round(nowNanos) : Round.NONE;
+        return probing && dueNanos - nowNanos <= 0 ? round(nowNanos) : Round.NONE;
     }
 
     private Round round(long nowNanos) {
         roundNanos = nowNanos;
         dueNanos = nowNanos + (activity.sentBytes() > 0 ? REPEAT_NANOS : IDLE_REPEAT_NANOS);
-        boolean opening = calling && !callAnswered && !lost;
-        List<Endpoint> due = asked();
+        boolean punching = calling && !callAnswered && !lost;
+        List<Endpoint> due = probeTargets();
         if (found != null) {
             due.removeIf(each -> !isBetter(each, found));
         }
         Round now =
-                new Round(due, opening ? HOPS[attempts % HOPS.length] : 0, calling && round < 3);
+                new Round(due, punching ? HOPS[attempts % HOPS.length] : 0, calling && round < 3);
         round++;
         return now;
     }
 
-    private void settle(long nowNanos) {
+    private void finishIfDone(long nowNanos) {
         Endpoint best = found;
         if (best != null && foundNanos - nowNanos <= 0) {
             found = null;
             if (isWanted(best)) {
-                asking = false;
+                probing = false;
                 choose(best, nowNanos);
                 return;
             }
@@ -424,31 +427,31 @@ final class PeerPath {
         boolean first = !everReceived && !relays.isEmpty();
         boolean relayDied = isRelayed() && !relays.isEmpty() && !relays.contains(current);
         long timeout = first || relayDied ? FIRST_NANOS : TIMEOUT_NANOS;
-        timeout += lost ? delay() : 0;
-        boolean answers = !lost && !isImprovable();
-        if (answers || (found == null && nowNanos - beganNanos >= timeout)) {
-            asking = false;
-            againNanos = nowNanos + (lost ? RETRY_NANOS : pauseNanos());
+        timeout += lost ? headStartNanos() : 0;
+        boolean satisfied = !lost && !isImprovable();
+        if (satisfied || (found == null && nowNanos - beganNanos >= timeout)) {
+            probing = false;
+            nextAttemptNanos = nowNanos + (lost ? RETRY_NANOS : pauseNanos());
         }
     }
 
     private long pauseNanos() {
-        attempts = Math.min(attempts + 1, UPGRADES.length - 1);
-        return TimeUnit.SECONDS.toNanos(UPGRADES[attempts]);
+        attempts = Math.min(attempts + 1, UPGRADE_SECONDS.length - 1);
+        return TimeUnit.SECONDS.toNanos(UPGRADE_SECONDS[attempts]);
     }
 
-    /// Whether to look for a better endpoint, once it is time. Nobody needs one without traffic.
+    /// Whether to look for a better endpoint, once it is time. An idle peer needs none.
     private boolean mayImprove() {
-        return activity.sentBytes() != sentWhenAsked && (lost || (upgrades && isImprovable()));
+        return activity.sentBytes() != sentAtAttempt && (lost || (upgrades && isImprovable()));
     }
 
     private boolean isImprovable() {
-        return current != null && asked().stream().anyMatch(each -> isBetter(each, current));
+        return current != null && probeTargets().stream().anyMatch(each -> isBetter(each, current));
     }
 
-    /// The endpoints that would do better than the one in use. What a peer behind a NAT announces
-    /// is asked first where it may be near: all else needs it to ask as well.
-    private List<Endpoint> asked() {
+    /// The endpoints that would be better than the one in use. A peer behind NAT is first probed
+    /// only on-link, because its other endpoints need hole punching from both sides.
+    private List<Endpoint> probeTargets() {
         Set<Endpoint> all = new LinkedHashSet<>(direct);
         if (lastDirect != null) {
             all.add(lastDirect);
@@ -456,7 +459,7 @@ final class PeerPath {
         if (source != null) {
             all.add(source);
         }
-        boolean awaited = !relays.isEmpty() || roundNanos - lostNanos < RELAY_NANOS;
+        boolean awaited = !relays.isEmpty() || roundNanos - lostNanos < RELAY_SEARCH_NANOS;
         if (lost && !everReceived && !isRelayed() && behindNat && awaited) {
             all.removeIf(each -> !isNear(each) && !each.equals(source));
         } else if (!lost && current != null) {
@@ -465,9 +468,9 @@ final class PeerPath {
         return new ArrayList<>(all);
     }
 
-    /// Chooses the first relay, or the next where the peer does not answer through one that works.
-    /// After the last comes the direct endpoint that was in use: a peer whose agent is down answers
-    /// no question.
+    /// Chooses the first relay, or the next if the peer does not reply through the current one.
+    /// After the last comes the previous direct endpoint, because a peer whose agent is down
+    /// replies to no probe.
     private void fallBack(long nowNanos) {
         List<Endpoint> all = new ArrayList<>(relays);
         if (lastDirect != null && !all.isEmpty()) {
@@ -485,12 +488,12 @@ final class PeerPath {
         }
     }
 
-    /// When [#next] has something to do, unless there is news before.
+    /// When [#next] has something to do, unless an event comes first.
     long dueNanos(long nowNanos) {
-        if (asking) {
+        if (probing) {
             return found == null ? dueNanos : Deadlines.earlier(foundNanos, dueNanos);
         }
-        return againNanos - nowNanos > 0 ? againNanos : nowNanos + RETRY_NANOS;
+        return nextAttemptNanos - nowNanos > 0 ? nextAttemptNanos : nowNanos + RETRY_NANOS;
     }
 
     /// The endpoint to set in the tunnel's device; null to keep the one that it has.
@@ -506,12 +509,12 @@ final class PeerPath {
         return kind() == Kind.RELAY;
     }
 
-    /// Whether the peer answers, or nobody has asked it anything.
+    /// Whether the peer answers, or has been sent nothing to answer.
     boolean works() {
         return !lost;
     }
 
-    /// Whether the peer has been out of reach for so long.
+    /// Whether the peer has been unreachable for at least this long.
     boolean isLost(long nowNanos, long sinceNanos) {
         return lost && nowNanos - lostNanos >= sinceNanos;
     }

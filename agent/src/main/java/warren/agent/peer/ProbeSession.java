@@ -21,7 +21,7 @@ import warren.wireguard.ReplayWindow;
 /// sends to it. Confined to the `paths` loop.
 final class ProbeSession {
     /// A peer is busy if the tunnel sends it more than this within a window. Gossip needs less; a
-    /// large packet that TCP repeats in vain needs more.
+    /// large packet that TCP keeps retransmitting needs more.
     private static final long IDLE_BYTES = 5000;
 
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -37,8 +37,8 @@ final class ProbeSession {
     private @Nullable Endpoint endpoint;
     private MtuSearch search = new MtuSearch();
 
-    /// The sizes of the unanswered questions, by counter.
-    private final Map<Long, Integer> asked = new HashMap<>();
+    /// The sizes of the unanswered probes, by counter.
+    private final Map<Long, Integer> pending = new HashMap<>();
 
     /// The last diagnostic probe's counter, and whether it was answered.
     private long testCounter;
@@ -57,10 +57,11 @@ final class ProbeSession {
         this.busyUntilNanos = nowNanos;
     }
 
-    /// Updates where the peer is and how much the tunnel has sent to it so far.
+    /// Updates the peer's endpoint and how much the tunnel has sent to it so far.
     ///
-    /// @param uncounted whether packets go there past the tunnel; then it counts as busy
-    /// @param underlay the links by which paths begin
+    /// @param uncounted whether traffic may bypass the tunnel's counters, as with VXLAN; the peer
+    ///     then counts as busy
+    /// @param underlay gives the MTU of the first hop
     void observe(
             Endpoint now, long sentBytes, boolean uncounted, HostNetwork underlay, long nowNanos) {
         if (endpoint == null || !now.address().equals(endpoint.address())) {
@@ -106,7 +107,7 @@ final class ProbeSession {
         return endpoint != null;
     }
 
-    /// Where it is. A busy peer always has an endpoint.
+    /// The peer's endpoint. A busy peer always has an endpoint.
     Endpoint endpoint() {
         return Objects.requireNonNull(endpoint);
     }
@@ -120,26 +121,26 @@ final class ProbeSession {
         return search.dueNanos();
     }
 
-    /// Returns the questions to send now.
+    /// Returns the MTU probes to send now.
     ///
-    /// @param counter the first question's; the others follow on
+    /// @param counter of the first probe; the others count up from it
     /// @param pauseNanos see [MtuSearch#next]
     List<Probe> requests(long counter, long nowNanos, long pauseNanos) {
         List<Integer> sizes = search.next(nowNanos, pauseNanos);
         if (!sizes.isEmpty()) {
-            asked.clear();
+            pending.clear();
         }
         int headers = endpoint().address().isV4() ? V4_HEADERS : V6_HEADERS;
         List<Probe> requests = new ArrayList<>();
         for (int size : sizes) {
             long number = counter + requests.size();
-            asked.put(number, size);
+            pending.put(number, size);
             requests.add(new Probe(Math.max(size - headers, Probe.LENGTH), number, null));
         }
         return requests;
     }
 
-    /// Notes a question of the peer. Returns false if it was received before.
+    /// Records a probe from the peer. Returns false if it is a replay.
     boolean isNew(Probe request) {
         return seen.accept(request.counter());
     }
@@ -156,7 +157,7 @@ final class ProbeSession {
         if (answer.counter() == testCounter) {
             testReply.set(true);
         }
-        Integer size = asked.remove(answer.counter());
+        Integer size = pending.remove(answer.counter());
         if (size != null) {
             search.answered(size, nowNanos);
         }

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import warren.cluster.node.HostPort;
 import warren.net.IpPrefix;
 
-/// Tells public addresses from those that only work on a private network.
+/// Distinguishes public addresses from those that only work on a private network.
 public final class PublicAddresses {
     private static final List<IpPrefix> PRIVATE =
             Stream.of(

@@ -27,7 +27,7 @@ final class RelayMembers {
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /// @param listed the member's key when it was first listed. The relay's sessions refer to it,
-    /// so it never changes
+    ///     so it never changes
     /// @param keys its current key and any next key
     /// @param at includes the local address that the member sends to: its NAT accepts no other
     private record Entry(PublicKey listed, List<PublicKey> keys, Endpoint at, long heardNanos) {

@@ -23,25 +23,25 @@ import warren.tunnel.relay.RelayOptions;
 final class RelayRegistrar {
     private static final Logger LOG = System.getLogger(RelayRegistrar.class.getName());
 
-    /// The pause between two checks of where a member is.
+    /// The minimum interval between two challenges to one member.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /// How often to make sure that the process runs.
+    /// How often to check that the process runs.
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// The same while it starts, and after it could not.
+    /// The same while it starts, and after it has failed.
     private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// How long the process goes on for nobody.
+    /// How long the process keeps running without members.
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /// A member's question from an endpoint where it is not listed, and the one that it was asked
-    /// there.
+    /// A member's registration from an unlisted endpoint, and the counter of the probe that was
+    /// sent there to verify it.
     ///
-    /// @param request null once it has answered
-    private record Challenge(Endpoint at, @Nullable Probe request, long counter, long askedNanos) {}
+    /// @param request the registration; null once the member has replied
+    private record Challenge(Endpoint at, @Nullable Probe request, long counter, long sentNanos) {}
 
     private final Host host;
     private final Path directory;
@@ -63,7 +63,7 @@ final class RelayRegistrar {
         this.checkNanos = usedNanos;
     }
 
-    /// Goes on with the list of an agent before this one.
+    /// Takes over the member list of the previous agent.
     void resume() throws IOException {
         members.load(host.nanoTime());
         if (members.isEmpty()) {
@@ -86,24 +86,24 @@ final class RelayRegistrar {
         return members.endpoint(member);
     }
 
-    /// Notes that a member wants to be reached at a new endpoint. Its question may be an old one
-    /// that somebody repeats, or the address may be faked, so the member has to answer there first.
+    /// Notes a registration from a new endpoint. It may be replayed or spoofed, so the member must
+    /// first reply to a probe there.
     ///
-    /// @param counter of the question to send there
+    /// @param counter of the probe to send there
     /// @return whether to send it
     boolean challenge(NodeId member, Endpoint at, Probe request, long counter) {
         long nowNanos = host.nanoTime();
         Challenge before = challenges.get(member);
-        if (before != null && nowNanos - before.askedNanos < PAUSE_NANOS) {
+        if (before != null && nowNanos - before.sentNanos < PAUSE_NANOS) {
             return false;
         }
         challenges.put(member, new Challenge(at.withoutSource(), request, counter, nowNanos));
         return true;
     }
 
-    /// Notes a member's answer.
+    /// Handles a member's reply to a challenge.
     ///
-    /// @return its own question, if this proves where it is
+    /// @return its registration, if the reply verifies the endpoint
     @Nullable Probe proven(NodeId member, Endpoint from, long counter) {
         Challenge challenge = challenges.get(member);
         if (challenge == null
@@ -111,11 +111,11 @@ final class RelayRegistrar {
                 || !challenge.at.equals(from.withoutSource())) {
             return null;
         }
-        challenges.put(member, new Challenge(challenge.at, null, counter, challenge.askedNanos));
+        challenges.put(member, new Challenge(challenge.at, null, counter, challenge.sentNanos));
         return challenge.request;
     }
 
-    /// Lists a member where it has answered, or notes that it is still there.
+    /// Lists a member at a verified endpoint, or refreshes its entry.
     ///
     /// @return whether its datagrams are forwarded now
     boolean admit(NodeId member, Endpoint from) {
@@ -153,7 +153,7 @@ final class RelayRegistrar {
         return problem;
     }
 
-    /// Makes sure that the process runs for those on the list. Returns when to call again.
+    /// Keeps the process running while members are listed. Returns when to call again.
     long check(long nowNanos) {
         if (members.isEmpty()) {
             return nowNanos + TimeUnit.MINUTES.toNanos(1);
@@ -187,7 +187,7 @@ final class RelayRegistrar {
         }
     }
 
-    /// Ends the process, if one runs, and admits nobody any more.
+    /// Stops the process, if it runs, and admits no more members.
     void end() throws IOException {
         ended = true;
         stop();

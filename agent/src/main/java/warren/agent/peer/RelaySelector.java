@@ -24,7 +24,7 @@ final class RelaySelector {
     private final Relays relays;
     private final RelayEndpoints endpoints;
     private final NavigableMap<NodeId, Peer> peers;
-    private List<NodeId> named = List.of();
+    private List<NodeId> announced = List.of();
     private Map<NodeId, Endpoint> usable = Map.of();
 
     /// @param peers a live view, which this class only reads
@@ -35,13 +35,13 @@ final class RelaySelector {
     }
 
     /// The relays to announce in this node's record.
-    List<NodeId> named() {
-        return named;
+    List<NodeId> announced() {
+        return announced;
     }
 
     /// Adopts the relays in this node's record while none are selected.
-    void adopt(List<NodeId> announced) {
-        named = named.isEmpty() ? announced : named;
+    void adopt(List<NodeId> inRecord) {
+        announced = announced.isEmpty() ? inRecord : announced;
     }
 
     /// Whether the usable relays have changed since the last [#select].
@@ -49,21 +49,22 @@ final class RelaySelector {
         return !relays.usable().equals(usable);
     }
 
-    /// Has relays forward to this node. A node behind a NAT registers at all that others name, so
-    /// that they reach it there. Any other does when it needs a relay itself.
+    /// Decides which relays to register with. A node behind NAT registers with all that others
+    /// announce, so that they can reach it there. Any other node does so when it needs a relay
+    /// itself.
     void select(NodeId self, long nowNanos) {
         List<NodeId> others = new ArrayList<>();
-        boolean needed = !named.isEmpty();
+        boolean needed = !announced.isEmpty();
         for (Peer peer : peers.values()) {
             others.addAll(peer.endpoints().relays());
             needed |= !peer.summary().isDirect() && !peer.endpoints().relays().isEmpty();
         }
-        Set<NodeId> wanted = new HashSet<>(named);
+        Set<NodeId> wanted = new HashSet<>(announced);
         if (needed) {
             wanted.addAll(others);
         }
-        List<NodeId> candidates = Relays.ranked(self, able(), others, peers.size());
-        if (named.size() < NodeContent.MAX_RELAYS) {
+        List<NodeId> candidates = Relays.ranked(self, eligible(), others, peers.size());
+        if (announced.size() < NodeContent.MAX_RELAYS) {
             candidates.stream().limit(SEARCHED).forEach(wanted::add);
         }
         wanted.retainAll(peers.keySet());
@@ -75,7 +76,8 @@ final class RelaySelector {
             }
         }
         relays.want(wanted, at, nowNanos);
-        named = relays.choose(named.stream().filter(peers::containsKey).toList(), candidates);
+        announced =
+                relays.choose(announced.stream().filter(peers::containsKey).toList(), candidates);
         usable = relays.usable();
     }
 
@@ -84,15 +86,15 @@ final class RelaySelector {
             return List.of();
         }
         Set<NodeId> both = new HashSet<>(peer.endpoints().relays());
-        both.addAll(named);
+        both.addAll(announced);
         return relays.of(self, peer.id(), both);
     }
 
-    /// The members that may forward for this node: those beyond its NAT, which others there reach
-    /// too, unless they need relays themselves. Without a NAT, a node needs relays only if it does
-    /// not reach a member that others do. Then any may do.
-    private Set<NodeId> able() {
-        Set<NodeId> beyond = new HashSet<>();
+    /// The members that can relay for this node: those outside its NAT, which other nodes there
+    /// also reach, unless they need relays themselves. A node without NAT needs relays only if it
+    /// cannot reach a member that others do; then any directly reachable member qualifies.
+    private Set<NodeId> eligible() {
+        Set<NodeId> outsideNat = new HashSet<>();
         Set<NodeId> direct = new HashSet<>();
         boolean cutOff = false;
         for (Peer peer : peers.values()) {
@@ -100,10 +102,10 @@ final class RelaySelector {
             if (peer.summary().isDirect() && peer.endpoints().alive()) {
                 direct.add(peer.id());
                 if (peer.summary().outside() != null && peer.endpoints().relays().isEmpty()) {
-                    beyond.add(peer.id());
+                    outsideNat.add(peer.id());
                 }
             }
         }
-        return beyond.isEmpty() && cutOff ? direct : beyond;
+        return outsideNat.isEmpty() && cutOff ? direct : outsideNat;
     }
 }

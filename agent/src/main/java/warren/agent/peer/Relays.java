@@ -14,28 +14,29 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 
-/// Keeps this node known at relays, and notices which of them answer. Pure: time is a parameter.
+/// Keeps this node registered with relays, and tracks which of them reply. Pure: time is a
+/// parameter.
 final class Relays {
     /// Shorter than the 30 s after which common NATs forget a UDP mapping.
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
 
-    /// While packets go through a relay, its death is to be noticed within seconds.
+    /// The probe interval for a relay that carries traffic, so that a failure shows within seconds.
     private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The pause after the first unanswered question. Each further one adds as much.
+    /// The pause after the first unanswered probe. Each further one adds as much.
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /// A relay that leaves three questions in a row unanswered is taken for dead.
+    /// A relay that leaves three probes in a row unanswered counts as dead.
     private static final int TRIES = 3;
 
-    /// How many nodes share a relay before another one is taken.
+    /// How many nodes share a relay before another is chosen.
     private static final int MAX_USERS = 50;
 
     private static final class Entry {
         private Endpoint at;
         private long dueNanos;
         private int unanswered;
-        private boolean known;
+        private boolean registered;
         private boolean busy;
 
         Entry(Endpoint at, long dueNanos) {
@@ -46,9 +47,9 @@ final class Relays {
 
     private final Map<NodeId, Entry> entries = new HashMap<>();
 
-    /// Sets at which relays this node is to be known.
+    /// Sets the relays to register with.
     ///
-    /// @param reached where those are that this node reaches now
+    /// @param reached the endpoints of those that are reachable now
     void want(Set<NodeId> wanted, Map<NodeId, Endpoint> reached, long nowNanos) {
         entries.keySet().retainAll(wanted);
         reached.forEach(
@@ -60,7 +61,7 @@ final class Relays {
                 });
     }
 
-    /// Sets through which relays packets go now. They are asked more often.
+    /// Sets the relays that carry traffic now. They are probed more often.
     void use(Set<Endpoint> inUse, long nowNanos) {
         for (Entry entry : entries.values()) {
             boolean before = entry.busy;
@@ -71,12 +72,12 @@ final class Relays {
         }
     }
 
-    /// Asks all relays at once: this node has moved, and they do not know where to.
-    void remind(long nowNanos) {
+    /// Registers again with all relays at once, after this node's address has changed.
+    void reregister(long nowNanos) {
         entries.values().forEach(entry -> entry.dueNanos = nowNanos);
     }
 
-    /// Returns the relays to ask now.
+    /// Returns the relays to probe now.
     Map<NodeId, Endpoint> dueProbes(long nowNanos) {
         Map<NodeId, Endpoint> due = new HashMap<>();
         entries.forEach(
@@ -94,7 +95,7 @@ final class Relays {
     void answered(NodeId relay, long nowNanos) {
         Entry entry = entries.get(relay);
         if (entry != null) {
-            entry.known = true;
+            entry.registered = true;
             entry.unanswered = 0;
             entry.dueNanos = nowNanos + (entry.busy ? BUSY_NANOS : REFRESH_NANOS);
         }
@@ -108,13 +109,13 @@ final class Relays {
                 .orElse(nowNanos + REFRESH_NANOS);
     }
 
-    /// Whether the relay knows this node and answers.
+    /// Whether this node is registered with the relay, and it still replies.
     boolean isUsable(NodeId relay) {
         Entry entry = entries.get(relay);
-        return entry != null && entry.known && entry.unanswered <= TRIES;
+        return entry != null && entry.registered && entry.unanswered <= TRIES;
     }
 
-    /// The relays that know this node and answer.
+    /// The endpoints of the usable relays.
     Map<NodeId, Endpoint> usable() {
         Map<NodeId, Endpoint> usable = new HashMap<>();
         entries.forEach(
@@ -126,13 +127,13 @@ final class Relays {
         return usable;
     }
 
-    /// The usable relays for a pair of nodes. Both come to the same order: only a relay that saw a
-    /// session begin can forward it.
+    /// The usable relays for a pair of nodes. Both compute the same order, because only a relay
+    /// that saw a session begin can forward it.
     ///
-    /// @param named by either
-    List<Endpoint> of(NodeId one, NodeId other, Collection<NodeId> named) {
+    /// @param announced the relays that either node announces
+    List<Endpoint> of(NodeId one, NodeId other, Collection<NodeId> announced) {
         long pair = one.low() ^ other.low();
-        return named.stream()
+        return announced.stream()
                 .distinct()
                 .filter(relay -> !relay.equals(one) && !relay.equals(other) && isUsable(relay))
                 .sorted(Comparator.comparingLong(relay -> mix(pair ^ relay.low())))
@@ -140,7 +141,7 @@ final class Relays {
                 .toList();
     }
 
-    /// Chooses the relays that this node names: those it names already, while they answer.
+    /// Chooses the relays that this node announces. It keeps the current ones while they reply.
     ///
     /// @param candidates best first
     List<NodeId> choose(List<NodeId> now, List<NodeId> candidates) {
@@ -152,23 +153,22 @@ final class Relays {
                 chosen.add(each);
             }
         }
-        // With nobody to take its place, a relay that is silent for a moment stays.
+        // Without a replacement, keep a relay that is briefly silent.
         return chosen.isEmpty() ? now : List.copyOf(chosen);
     }
 
-    /// Orders the members that may forward for this node: first those that others name already, so
-    /// that a cluster has few relays, since each node is known at all of them. Up to [#MAX_USERS]
-    /// nodes
-    /// share one. Where many nodes start at once, groups of them come to the same order.
+    /// Ranks the possible relays. Those that others already announce come first, up to [#MAX_USERS]
+    /// nodes each: every node registers with all relays, so a cluster should have few. If many
+    /// nodes start at once, groups of them compute the same order.
     ///
-    /// @param members how many there are
+    /// @param members the number of peers
     static List<NodeId> ranked(
-            NodeId own, Set<NodeId> able, Collection<NodeId> named, int members) {
+            NodeId own, Set<NodeId> eligible, Collection<NodeId> announced, int members) {
         long group = Math.floorMod(mix(own.low()), 1 + members / (2 * MAX_USERS));
         Map<NodeId, Integer> users = new HashMap<>();
-        named.forEach(each -> users.merge(each, 1, Integer::sum));
+        announced.forEach(each -> users.merge(each, 1, Integer::sum));
         users.values().removeIf(count -> count >= MAX_USERS); // a full relay ranks as unused
-        return able.stream()
+        return eligible.stream()
                 .sorted(
                         Comparator.comparing((NodeId each) -> !users.containsKey(each))
                                 .thenComparingLong(each -> mix(group ^ each.low())))

@@ -33,15 +33,15 @@ import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Attaches and detaches containers when asked to. Called from any thread: what it changes, it
-/// changes on the reconcile loop.
+/// Attaches and detaches containers on request. May be called from any thread; all changes run on
+/// the reconcile loop.
 ///
-/// An engine that moves interfaces into its containers by itself takes one step at a time:
-/// [#reserve] an address, [#handOver] a link, [#detach] the link, [#release] the address. It may
-/// repeat each. It chooses the key, one that no user can give: see [Container#isName]. The address
-/// is held until it is released, also where the agent ends in between.
+/// An engine that moves interfaces into its containers itself works in steps: [#reserve] an
+/// address, [#handOver] a link, [#detach] the link, [#release] the address. Each step is
+/// idempotent. The engine chooses a key that no user can: see [Container#isName]. The address is
+/// held until it is released, even across agent restarts.
 public final class Attachments {
-    /// A claim is waited for one gossip round, seconds; this bounds all waiting for an address.
+    /// Limits the total wait for an address. A new claim takes one gossip round, a few seconds.
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(15);
 
     /// Deleting a link takes tens of milliseconds, and a batch must end well within the time that
@@ -62,7 +62,7 @@ public final class Attachments {
         this.reconciler = reconciler;
     }
 
-    /// Attaches a container; waits where a claim must become known first.
+    /// Attaches a container. Blocks if a new claim must spread first.
     public Attachment attach(AttachRequest request) throws IOException {
         IpPrefix wanted = wanted(request.address());
         Path netns = netns(request.netns());
@@ -77,8 +77,8 @@ public final class Attachments {
                 map.get().mtu());
     }
 
-    /// Reserves an address for a container that is about to be plugged in; waits where a claim must
-    /// become known first. Without [#attachLink] the address is free again after a minute.
+    /// Reserves an address for a container that is about to be attached. Blocks if a new claim must
+    /// spread first. Without [#attachLink], the address is freed after a minute.
     ///
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(String name, Path netns, @Nullable IpPrefix wanted)
@@ -86,8 +86,8 @@ public final class Attachments {
         return await(() -> containers.reserve(name, netns, wanted, members(), host.nanoTime()));
     }
 
-    /// Makes a container's link, with the address reserved for it. Both are taken back where that
-    /// fails, and once its namespace is gone.
+    /// Creates a container's link with its reserved address. Both are released if that fails, or
+    /// once its namespace is gone.
     public ContainerLink attachLink(
             String name, ContainerNames names, Path netns, String ifname, IpAddress address)
             throws IOException {
@@ -103,23 +103,23 @@ public final class Attachments {
                 });
     }
 
-    /// Refuses a path that leads to no container's network namespace.
+    /// Refuses a path that is not a container's network namespace.
     public void requireNamespace(Path netns) throws IOException {
         run(() -> containers.requireNamespace(netns));
     }
 
-    /// Whether a container of this name is attached, and its namespace still there.
+    /// Whether a container of this name is attached, and its namespace still exists.
     public boolean isAttached(String name) throws IOException {
         return map.get().local().containers().stream().anyMatch(it -> it.name().equals(name))
                 && call(() -> containers.isAttached(name));
     }
 
-    /// The container's end of its pair, as it is now; null if there is none.
+    /// The current state of the container's end of its pair; null if there is none.
     public @Nullable ContainerLink link(String name) throws IOException {
         return call(() -> Optional.ofNullable(containers.link(name))).orElse(null);
     }
 
-    /// Says why others do not reach an attached container; null if nothing is known of that.
+    /// Describes the address conflict that cuts off a container; null if it has none.
     public @Nullable String isolation(String name) throws IOException {
         for (AddressPlan.Conflict conflict : map.get().local().addresses().conflicts()) {
             if (conflict.container().equals(name)) {
@@ -130,12 +130,12 @@ public final class Attachments {
         return null;
     }
 
-    /// Refuses while there is no tunnel to plug containers in to.
+    /// Refuses until the tunnel is up.
     public void requireReady() throws IOException {
         run(this::requireTunnel);
     }
 
-    /// Refuses where no further container can get an address.
+    /// Refuses if no further container can get an address.
     public void requireRoom() throws IOException {
         run(
                 () -> {
@@ -146,8 +146,8 @@ public final class Attachments {
                 });
     }
 
-    /// Reserves an address for an engine, which holds it until [#release]; waits where a claim must
-    /// become known first.
+    /// Reserves an address for an engine, which holds it until [#release]. Blocks if a new claim
+    /// must spread first.
     ///
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(String key, @Nullable IpPrefix wanted) throws IOException {
@@ -166,24 +166,24 @@ public final class Attachments {
         return call(() -> containers.leases(within));
     }
 
-    /// The address of each key, those of users included.
+    /// The address of each key, including names that users chose.
     public SortedMap<String, IpAddress> reserved() {
         return map.get().local().addresses().containers();
     }
 
-    /// The keys that have a link, those of users included.
+    /// The keys that have a link, including names that users chose.
     public Set<String> linked() {
         return map.get().local().containers().stream()
                 .map(Container::name)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Has another key hold an address.
+    /// Moves an address to another key.
     public void rename(String key, String next) throws IOException {
         run(() -> containers.rename(key, next));
     }
 
-    /// Makes a link for a reserved address. The container's end waits on the host for the engine,
+    /// Creates a link for a reserved address. The container's end waits on the host for the engine,
     /// which knows it by [Container#interfaceName].
     ///
     /// @param netns where the container's namespace is, or will be
@@ -200,7 +200,7 @@ public final class Attachments {
         }
     }
 
-    /// Takes back whatever the key has.
+    /// Releases the key's link and address.
     public void release(String key) throws IOException {
         detach(key);
         run(() -> containers.release(key));
@@ -261,7 +261,7 @@ public final class Attachments {
                 return wanted;
             }
         } catch (IllegalArgumentException _) {
-            // Said below, together with addresses of the other family.
+            // Reported below, together with addresses of the other family.
         }
         throw new RefusedException(
                 new Problem("not an IPv4 address or network: " + text, "as in 10.100.0.2"));
@@ -333,8 +333,8 @@ public final class Attachments {
                 });
     }
 
-    /// Takes back the link and the address that [#attachLink] gave, and returns before the guard
-    /// forgets them: no packet comes from a link that is gone.
+    /// Undoes [#attachLink]. Returns before the ruleset is updated, which is safe because a deleted
+    /// link sends nothing.
     public void detachLink(String name) throws IOException {
         boolean _ = call(() -> containers.detach(name));
         reconciler.wake();
@@ -352,7 +352,7 @@ public final class Attachments {
         }
     }
 
-    /// Takes the link back, and the address unless an engine holds that.
+    /// Deletes the link, and frees the address unless an engine holds it.
     ///
     /// @return whether there was a link
     public boolean detach(String name) throws IOException {

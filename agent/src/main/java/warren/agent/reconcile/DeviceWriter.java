@@ -59,8 +59,7 @@ final class DeviceWriter {
             Map<NodeId, PeerState> byNode,
             Set<PublicKey> recreate)
             throws IOException {
-        // Also where it is as it should be: only then does a device that found its port taken
-        // say so.
+        // Always set the port: only then does a device report that it could not bind it.
         DeviceConfig change = DeviceConfig.unchanged().withListenPort(listenPort);
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);

@@ -152,8 +152,8 @@ public final class KeyRotation {
         return Math.max(0, Duration.between(from, to).toSeconds());
     }
 
-    /// Whether a rotation wants a pass now. Asking counts as one, in case the pass fails before
-    /// [#advance].
+    /// Whether a rotation wants a pass now. This call counts as a pass, in case the pass fails
+    /// before [#advance].
     public boolean needsPass(long nowNanos) {
         RotationReason reason = reason();
         boolean wanted = next != null || (!progress.rotating && reason != null);

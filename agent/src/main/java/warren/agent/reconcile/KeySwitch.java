@@ -39,7 +39,7 @@ final class KeySwitch {
 
     /// @param changed whether the device's state has to be read again
     /// @param recreate the peers to remove and add again, which is the only way to make the kernel
-    /// repeat a handshake
+    ///     repeat a handshake
     record Result(boolean changed, Set<PublicKey> recreate) {}
 
     private final Tunnel tunnel;

@@ -31,12 +31,12 @@ final class ReconcileStatus {
                 "the agent retries; if it persists, see `journalctl -u warren`");
     }
 
-    /// What the last pass could not get done.
+    /// The problems of the last pass.
     List<Finding> lastProblems() {
         return problems;
     }
 
-    /// What the agent cannot get done now, one sentence each.
+    /// The same, or that the tunnel is still starting.
     List<Finding> problems() {
         List<Finding> now = new ArrayList<>(problems);
         if (now.isEmpty() && tunnel.isStarting()) {

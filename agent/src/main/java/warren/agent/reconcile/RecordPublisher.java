@@ -66,7 +66,7 @@ public final class RecordPublisher {
                     if (!now.paths().equals(PathSnapshot.NONE)) { // or path discovery has not begun
                         next = next.withRelays(now.paths().relays());
                     }
-                    // Without any address for a moment, as while a link flaps, the old ones stay.
+                    // Keep the old endpoints while there are none, as when a link flaps.
                     return endpoints.isEmpty() ? next : next.withEndpoints(endpoints);
                 });
     }

@@ -17,8 +17,8 @@ import warren.control.RefusedException;
 import warren.control.TrustRequest;
 import warren.net.IpPrefix;
 
-/// The subnets that this node trusts: those of its configuration, and those that it was told,
-/// which it keeps. Changed on the reconcile loop, read by any thread.
+/// The subnets that this node trusts: those in its configuration, and those saved by `warren
+/// trust`. Changed on the reconcile loop, read by any thread.
 public final class TrustedSubnets {
 
     private final List<IpPrefix> configured;
@@ -37,7 +37,7 @@ public final class TrustedSubnets {
                 .toList();
     }
 
-    /// Does what `warren trust` asks for; done already, it does nothing.
+    /// Applies a `warren trust` request. Idempotent.
     ///
     /// @param recordExcess the [RecordBudget#excess] of the node record with the given subnets
     void change(TrustRequest request, HostNetwork host, ToIntFunction<List<IpPrefix>> recordExcess)

@@ -67,8 +67,8 @@ final class TunnelLink {
         return link;
     }
 
-    /// Removes tunnels of ours with other names, as after the setting was changed. The device of
-    /// one ends with its interface.
+    /// Removes tunnels of ours with other names, as after the setting was changed. Deleting the
+    /// interface stops the device.
     private void removeFormer(Snapshot snapshot) throws IOException {
         for (Link link : snapshot.links()) {
             boolean former =
@@ -89,7 +89,7 @@ final class TunnelLink {
             state.destroy();
             return ours;
         } catch (IOException _) {
-            // Nobody answers for the interface: it is not one of our devices.
+            // No device responds for the interface, so it is not one of our devices.
             return false;
         }
     }

@@ -91,7 +91,7 @@ public final class TunnelStep {
         return state.peers();
     }
 
-    /// Whether members take turns with a key: only a pass gives the next its turn.
+    /// Whether a disputed key is unresolved. Only a pass moves it to the next claimant.
     boolean isUndecided() {
         return owners.anyIsUnresolved();
     }

@@ -32,8 +32,8 @@ import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The part of reconciling that finds the peers on trusted subnets, and keeps the device by which
-/// VXLAN reaches them. Confined to the reconcile loop.
+/// Finds the peers on trusted subnets, and maintains the VXLAN device that reaches them. Confined
+/// to the reconcile loop.
 public final class VxlanStep {
     /// A failure changes links, which causes the next pass at once.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -49,7 +49,7 @@ public final class VxlanStep {
     private List<NftRuleset.VxlanSender> near = List.of();
     private @Nullable Map<NodeId, IpAddress> inherited;
 
-    /// Whether the device is there.
+    /// Whether the device exists.
     private boolean ready;
 
     /// When to try again to create the device, and why it failed; null if it did not.
@@ -111,8 +111,8 @@ public final class VxlanStep {
         return remotes;
     }
 
-    /// The nodes that may send by VXLAN. None while the device is not there: until then any local
-    /// program may listen at its port, and read what they send.
+    /// The nodes that may send by VXLAN. None until the device exists, because any local program
+    /// could bind its port and read their traffic.
     List<NftRuleset.VxlanSender> near() {
         return ready ? near : List.of();
     }

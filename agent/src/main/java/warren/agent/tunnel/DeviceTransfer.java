@@ -14,8 +14,7 @@ import warren.net.PeerState;
 /// cannot be copied, so it starts a handshake with each peer that had one.
 final class DeviceTransfer {
 
-    /// How long the new device tries to get the port, which the old one's process holds until it
-    /// has ended.
+    /// How long the new device tries to bind the port, which the old process holds until it exits.
     private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long RETRY_MILLIS = 20;

@@ -14,22 +14,20 @@ import warren.linux.wireguard.Wireguard;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 
-/// A WireGuard device of the kernel's. It is there as long as its interface, whether an agent runs
-/// or not.
+/// A kernel WireGuard device. It exists as long as its interface, whether or not an agent runs.
 public final class KernelTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(KernelTunnel.class.getName());
 
     /// The device's kind, as `ip link` shows it.
     private static final String KIND = "wireguard";
 
-    /// For [#checkSupport()]. One that is left behind carries our mark and goes with the first
-    /// pass.
+    /// For [#checkSupport()]. A leftover one carries Warren's alias, so the first pass removes it.
     private static final String TRIAL = "warren-trial";
 
     private final Rtnetlink rtnetlink;
     private volatile String interfaceName;
 
-    /// Null until it is needed: opening it has the kernel load its module.
+    /// Null until it is needed: opening it loads the kernel module.
     private @Nullable Wireguard wireguard;
 
     private KernelTunnel(String interfaceName, Rtnetlink rtnetlink) {
@@ -42,9 +40,9 @@ public final class KernelTunnel implements Tunnel {
         return new KernelTunnel(interfaceName, Rtnetlink.open());
     }
 
-    /// Makes a device and takes it away again, unless there is one of ours already.
+    /// Creates and deletes a trial device, unless Warren already has one.
     ///
-    /// @throws IOException where this kernel makes none
+    /// @throws IOException if this kernel cannot create one
     public void checkSupport() throws IOException {
         wireguard();
         for (Link link : rtnetlink.links()) {
@@ -81,14 +79,15 @@ public final class KernelTunnel implements Tunnel {
         return false;
     }
 
-    /// An interface that is up tells at once when its port is taken.
+    /// Creates the interface up, so that a port conflict is reported at once.
     @Override
     public Found ensure() throws IOException {
         if (device() != null) {
             return Found.RUNNING;
         }
         Link other = rtnetlink.link(interfaceName);
-        if (other != null && Snapshot.isOurs(other)) { // a userspace device, which ends with it
+        if (other != null
+                && Snapshot.isOurs(other)) { // a userspace device, which exits with its link
             rtnetlink.linkDelete(other.index());
         }
         rtnetlink.linkAdd(new NewLink.Wireguard(interfaceName, NodeNetwork.marked().withUp(true)));
@@ -96,7 +95,7 @@ public final class KernelTunnel implements Tunnel {
         return Found.STARTED;
     }
 
-    /// The interface, or null where there is none of this kind.
+    /// The interface, or null if there is none of this kind.
     private @Nullable Link device() throws IOException {
         Link link = rtnetlink.link(interfaceName);
         return link != null && KIND.equals(link.kind()) ? link : null;
@@ -120,8 +119,8 @@ public final class KernelTunnel implements Tunnel {
         }
     }
 
-    /// Leaves an interface that is not ours. The peers go first: with a thousand of them the kernel
-    /// takes 15 s to delete the interface, and half a second this way.
+    /// Ignores an interface that is not Warren's. Removes the peers first: with a thousand of them
+    /// the kernel takes 15 s to delete the interface, and half a second this way.
     @Override
     public void remove() throws IOException {
         Link link = device();

@@ -19,20 +19,20 @@ import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PublicKey;
 
-/// Whose each WireGuard key is. A key is one peer of the tunnel, and a hostile member can announce
-/// another's.
+/// Decides which member owns each WireGuard key. A key identifies one peer of the tunnel, and a
+/// hostile member can announce another member's key.
 ///
-/// A handshake decides. Its preshared key is derived from the identities of both ends, so one that
-/// comes about under a member's proves that this member is who has the private key. Until then
-/// those that announce the key take turns. What was proved is remembered, and saved where somebody
-/// else announces the key too. Confined to the reconcile loop, [#problems] apart.
+/// A handshake settles a dispute. The preshared key is derived from both ends' identities, so a
+/// handshake that completes with a member's preshared key proves that this member holds the private
+/// key. Until then, the claimants take turns. Proven owners are remembered, and saved if their key
+/// is disputed. Confined to the reconcile loop, except for [#problems].
 public final class KeyOwners {
     private static final Logger LOG = System.getLogger(KeyOwners.class.getName());
 
     /// Long enough for both preshared keys that a pair may have, see [TunnelKeys].
     public static final long TURN_NANOS = 2 * TunnelKeys.TURN_NANOS;
 
-    /// Which member has the peer with a key now.
+    /// The member for which a key is currently configured.
     private record Turn(Member member, long sinceNanos) {}
 
     private final NodeFiles files;
@@ -51,12 +51,13 @@ public final class KeyOwners {
         this.proved = new HashMap<>(saved);
     }
 
-    /// Begins with the peers that the tunnel has: each is its owner's.
+    /// Takes the tunnel's existing peers, whose members get the first turn in a dispute.
     public void inherit(List<PeerState> peers) {
         inherited = List.copyOf(peers);
     }
 
-    /// Those of `members` whose key is taken to be theirs. Nobody else has this node's own key.
+    /// The members that currently count as owners of their keys. Never one that announces this
+    /// node's key.
     public List<Member> owning(List<Member> members, PublicKey own, long nowNanos) {
         Map<PublicKey, List<Member>> announced = new LinkedHashMap<>();
         for (Member member : members) {
@@ -108,7 +109,7 @@ public final class KeyOwners {
         return members.stream().map(Member::id).toList().indexOf(id);
     }
 
-    /// Whether several announce the key and none has proved yet that it is its own.
+    /// Whether several members announce the key and none has proved ownership yet.
     public boolean isUnresolved(PublicKey key) {
         List<Member> claimants = contested.get(key);
         return claimants != null && indexOf(proved.get(key), claimants) < 0;
@@ -118,8 +119,8 @@ public final class KeyOwners {
         return contested.keySet().stream().anyMatch(this::isUnresolved);
     }
 
-    /// Whether the tunnel has the peer for another member than the one whose turn it is. It has to
-    /// be removed first: its handshakes prove nothing for the next.
+    /// Whether the peer is configured for a member other than the one whose turn it is. It must
+    /// then be removed first, because its handshakes prove nothing about the next claimant.
     public boolean isAnothers(PeerState peer) {
         Turn turn = turns.get(peer.publicKey());
         return turn != null && !isOf(turn.member, peer);
@@ -130,7 +131,7 @@ public final class KeyOwners {
                 && peer.allowedIps().contains(IpPrefix.of(member.address()));
     }
 
-    /// Learns from the peers as the tunnel has them who has proved to hold a key.
+    /// Records the owners that the tunnel's handshakes have proved.
     public void observe(List<PeerState> peers) {
         for (PeerState peer : peers) {
             Turn turn = turns.get(peer.publicKey());
@@ -141,7 +142,7 @@ public final class KeyOwners {
         save();
     }
 
-    /// Only what another member disputes: all else is learnt again by the next handshake.
+    /// Saves only disputed keys: the next handshake proves the others again.
     private void save() {
         Map<PublicKey, NodeId> disputed = new HashMap<>(proved);
         disputed.entrySet().removeIf(each -> !isDisputed(each.getKey(), each.getValue()));
@@ -161,7 +162,7 @@ public final class KeyOwners {
         return contested.containsKey(key) || turn == null || !turn.member.id().equals(owner);
     }
 
-    /// Keys that several members announce, in sentences for `status`. Called from any thread.
+    /// The findings about keys that several members announce. Called from any thread.
     public List<Finding> problems() {
         return problems;
     }

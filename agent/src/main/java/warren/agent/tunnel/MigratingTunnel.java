@@ -11,9 +11,10 @@ import warren.net.DeviceState;
 import warren.net.KeyChange;
 import warren.tunnel.uapi.TunnelCounters;
 
-/// A tunnel that takes the place of one of another kind, as when the kernel or the setting changed
-/// since the agent last ran. Key, port and peers move along, with the endpoints that they were last
-/// heard from; sessions cannot, so peers that were in touch are greeted at once.
+/// A tunnel that replaces one of another kind, as when the kernel or the configuration has changed
+/// since the agent last ran. It takes over the key, the port, and the peers with their last
+/// endpoints. Sessions cannot be copied, so it starts a handshake at once with each peer that had
+/// one.
 public final class MigratingTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(MigratingTunnel.class.getName());
 
@@ -23,7 +24,7 @@ public final class MigratingTunnel implements Tunnel {
     /// Whether the former kind is known to have no device.
     private boolean inspected;
 
-    /// What the new device does not have yet; null for nothing.
+    /// The former device's state, until the new device has it.
     private @Nullable DeviceState savedState;
 
     /// @param chosen the tunnel from now on
@@ -96,7 +97,7 @@ public final class MigratingTunnel implements Tunnel {
         savedState = state;
         LOG.log(
                 Level.INFO,
-                "tunnel moves interface={0} from={1} to={2} peers={3}",
+                "migrating tunnel interface={0} from={1} to={2} peers={3}",
                 interfaceName(),
                 former.kind(),
                 kind(),

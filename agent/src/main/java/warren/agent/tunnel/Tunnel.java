@@ -11,28 +11,27 @@ import warren.tunnel.uapi.TunnelCounters;
 
 /// A WireGuard device that outlives the agent. Confined to the reconcile loop.
 ///
-/// | call     | no device           | device there                                   |
-/// |----------|---------------------|------------------------------------------------|
-/// | `ensure` | makes one           | leaves it, unless outdated                     |
-/// | `state`  | fails               | what it has                                    |
-/// | `apply`  | fails               | changes what is said, leaves the rest          |
-/// | `remove` | nothing             | takes it away, with its interface              |
+/// | call     | no device    | device exists                       |
+/// |----------|--------------|-------------------------------------|
+/// | `ensure` | creates one  | keeps it, unless outdated           |
+/// | `state`  | fails        | returns its configuration and peers |
+/// | `apply`  | fails        | changes only the given fields       |
+/// | `remove` | does nothing | deletes it and its interface        |
 public interface Tunnel {
-    /// `userspace` or `kernel`, the words of the API.
+    /// `userspace` or `kernel`, as the API reports it.
     String kind();
 
-    /// Whether an endpoint that is set stays, although the peer still sends from the one before for
-    /// a moment.
+    /// Whether a newly set endpoint stays in place while the peer briefly keeps sending from the
+    /// previous one.
     boolean holdsEndpoints();
 
     /// The name of its interface. Called on any thread.
     String interfaceName();
 
-    /// Has the device under another name from the next [#ensure()] on.
+    /// Uses another interface name from the next [#ensure()] on.
     void use(String interfaceName);
 
-    /// Whether [#ensure()] has begun to make the device, and it is not ready yet. Called on any
-    /// thread.
+    /// Whether [#ensure()] has started a device that is not ready yet. Called on any thread.
     boolean isStarting();
 
     /// Whether an outdated device is being replaced, so that [#ensure()] should be called soon.
@@ -51,16 +50,15 @@ public interface Tunnel {
         STARTED
     }
 
-    /// Makes the device where it does not run; its interface exists afterwards, and is marked as
-    /// Warren's. Never touches an interface that is not Warren's: whether it is, is the caller's to
-    /// find out before.
+    /// Starts the device unless it runs. Afterwards its interface exists and is marked as Warren's.
+    /// The caller must first check that no other program's interface has the name.
     ///
-    /// @throws IOException also where the device needs more time: call again
+    /// @throws IOException also if the device needs more time: call again
     Found ensure() throws IOException;
 
     DeviceState state() throws IOException;
 
-    /// Applies a change; see [DeviceConfig] for what absent means.
+    /// Applies a change; see [DeviceConfig] for the meaning of absent fields.
     void apply(DeviceConfig change) throws IOException;
 
     /// Changes keys and keeps the sessions.

@@ -16,15 +16,14 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.PairKeys;
 import warren.net.PresharedKey;
 
-/// The preshared keys of this node with each other, derived once for each secret in use. Confined
-/// to the reconcile loop.
+/// The preshared keys between this node and each peer, derived once for each secret in use.
+/// Confined to the reconcile loop.
 ///
-/// A pair uses the newest secret that both hold. Sessions outlive the change of a preshared key, so
-/// it does not matter that the two do not change it at once; a handshake that falls in between is
-/// tried again. What a node knows of the other's record may be old, though, when both were away:
-/// while nothing is heard from a peer that announces none of our newest secret, its turn comes
-/// every other quarter of a minute. Never the other way round: an older secret than the one a peer
-/// announces would be weaker.
+/// A pair uses the newest secret that both hold. Sessions survive a change of the preshared key, so
+/// the two ends need not switch at once; a handshake in between is retried. If both were offline,
+/// though, the peer's record may be outdated. So while a peer is silent and does not announce this
+/// node's newest secret, that secret is tried in alternate 15 s periods. A secret older than the
+/// one the peer announces is never tried, because it would be weaker.
 public final class TunnelKeys {
     static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -44,7 +43,7 @@ public final class TunnelKeys {
         secrets = List.copyOf(held);
     }
 
-    /// @param quiet whether there is no session with the peer, and none comes about
+    /// @param quiet whether there is no session with the peer, and no handshake succeeds
     public PresharedKey with(NodeRecord peer, boolean quiet, long nowNanos) {
         ClusterSecret newest = secrets.getFirst();
         ClusterSecret common = newest;
@@ -68,7 +67,7 @@ public final class TunnelKeys {
         }
     }
 
-    /// Forgets the keys with everybody else, and those of secrets no longer held.
+    /// Wipes the keys for all other peers, and those of secrets no longer held.
     public void retain(Collection<IdentityKey> peers) {
         Set<IdentityKey> wanted = new HashSet<>(peers);
         Set<Integer> held = new HashSet<>();

@@ -26,13 +26,13 @@ import warren.tunnel.DetachedProcess;
 import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
 
-/// The device of `warren wireguard IFACE`, a process of its own that is started when nobody answers
-/// at its socket, and driven through that socket. A process of another build is replaced.
+/// The device of `warren wireguard IFACE`: a separate process that is controlled through its UAPI
+/// socket, and started if nothing listens there. A process of another build is replaced.
 public final class UserspaceTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(UserspaceTunnel.class.getName());
 
-    /// How long one call waits for a process that starts. It goes on starting afterwards: a machine
-    /// may be slow, and a second process would only make it slower.
+    /// How long one call waits for the process to start. The process is left running afterwards:
+    /// the machine may be slow, and a second process would only make it slower.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path socketDirectory;
@@ -40,9 +40,9 @@ public final class UserspaceTunnel implements Tunnel {
     private final ProcessSupervisor supervisor;
     private volatile String interfaceName;
 
-    /// @param launcher the command that, given a command's words, runs Warren
+    /// @param launcher the command that runs Warren, to which a subcommand is appended
     /// @param socketDirectory where the device has its UAPI socket
-    /// @param errors takes what goes wrong in the device's process
+    /// @param errors the file for the process's error output
     public UserspaceTunnel(
             String interfaceName, List<String> launcher, Path socketDirectory, Path errors) {
         this(
@@ -148,7 +148,7 @@ public final class UserspaceTunnel implements Tunnel {
         }
     }
 
-    /// Each process creates its socket anew.
+    /// Each process creates a new socket.
     private String socketIdentity() throws IOException {
         return Files.getAttribute(socket(), "unix:ino") + " " + Files.getLastModifiedTime(socket());
     }
@@ -157,7 +157,7 @@ public final class UserspaceTunnel implements Tunnel {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             return channel.connect(UnixDomainSocketAddress.of(socket()));
         } catch (IOException _) {
-            // No socket, or one left by a process that is gone: nobody is there.
+            // No socket, or a stale one from a process that has exited.
             return false;
         }
     }
@@ -195,7 +195,7 @@ public final class UserspaceTunnel implements Tunnel {
         }
     }
 
-    /// The device ends when its socket is removed, and takes its interface along.
+    /// The process exits when its socket is removed, which deletes its interface.
     @Override
     public void remove() throws IOException {
         supervisor.cancel();

@@ -36,7 +36,7 @@ class NodeLookupTest {
     }
 
     @Test
-    void findsANodeByNameIdOrBeginningOfTheId() throws Exception {
+    void findsANodeByNameIdOrIdPrefix() throws Exception {
         for (String wanted : List.of("a", a.id().toString(), a.id().toString().substring(0, 6))) {
             assertEquals(a, NodeLookup.find(wanted, view));
         }
@@ -64,10 +64,10 @@ class NodeLookupTest {
     }
 
     @Test
-    void refusesUnknownNamesAndShortBeginnings() {
-        assertEquals("no node is called nobody", refusal("nobody", view));
+    void refusesUnknownNamesAndShortPrefixes() {
+        assertEquals("no node named nobody", refusal("nobody", view));
         String three = a.id().toString().substring(0, 3);
-        assertEquals("no node is called " + three, refusal(three, view));
+        assertEquals("no node named " + three, refusal(three, view));
     }
 
     private static String refusal(String wanted, MembersView view) {

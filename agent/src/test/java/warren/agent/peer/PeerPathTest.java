@@ -18,8 +18,8 @@ import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// One peer, a second at a time. What the test says answers is asked and answers at once; a packet
-/// leaves every second, and one comes back where the endpoint in use works.
+/// Simulates one peer in steps of a second. Endpoints marked as answering reply to probes at once.
+/// One packet is sent every second, and one returns if the endpoint in use works.
 class PeerPathTest {
     private static final Endpoint NEAR = endpoint("10.1.0.3", 51820);
     private static final Endpoint FAR = endpoint("192.0.2.1", 51820);
@@ -87,7 +87,7 @@ class PeerPathTest {
         received += inUse != null && working.contains(inUse) ? 100 : 0;
         observe(inUse, received, sent);
         for (int tick = 0; tick < 10; tick++) {
-            path.know(reach(), relays, nowNanos);
+            path.update(reach(), relays, nowNanos);
             for (Endpoint asked : path.next(nowNanos).direct()) {
                 if (working.contains(asked)) {
                     path.answered(asked, nowNanos);
@@ -106,7 +106,7 @@ class PeerPathTest {
     }
 
     @Test
-    void theDirectEndpointThatAnswersIsTakenAtOnce() {
+    void usesAReplyingDirectEndpointAtOnce() {
         working = Set.of(FAR, RELAY);
         assertEquals(1, secondsUntil(FAR));
         pass(100);
@@ -114,7 +114,7 @@ class PeerPathTest {
     }
 
     @Test
-    void withoutADirectAnswerTheFirstRelayIsTakenWithinASecond() {
+    void fallsBackToARelayWithinASecond() {
         working = Set.of(RELAY, OTHER);
         assertEquals(1, secondsUntil(RELAY));
         pass(600);
@@ -122,7 +122,7 @@ class PeerPathTest {
     }
 
     @Test
-    void aRelayIsTakenAsSoonAsThereIsOne() {
+    void usesARelayAsSoonAsOneExists() {
         relays = List.of();
         pass(20);
         assertNull(inUse);
@@ -131,7 +131,7 @@ class PeerPathTest {
     }
 
     @Test
-    void aRelayedPeerIsTakenDirectlyOnceItAnswersThere() {
+    void upgradesFromRelayToDirect() {
         working = Set.of(RELAY);
         secondsUntil(RELAY);
         pass(30);
@@ -150,7 +150,7 @@ class PeerPathTest {
     }
 
     @Test
-    void aDirectPathThatDiesUnderTrafficIsReplacedWithinSevenSeconds() {
+    void replacesADeadDirectPathWithinSevenSeconds() {
         working = Set.of(FAR);
         secondsUntil(FAR);
         pass(60);
@@ -160,7 +160,7 @@ class PeerPathTest {
     }
 
     @Test
-    void aPeerWithoutItsAgentHasTimeToAnswerByItsTunnel() {
+    void waitsLongerForAPeerWithoutAnAgent() {
         working = Set.of(FAR);
         secondsUntil(FAR);
         pass(60);
@@ -182,7 +182,7 @@ class PeerPathTest {
     }
 
     @Test
-    void aRelayThroughWhichThePeerDoesNotAnswerIsReplacedToo() {
+    void replacesARelayThatDoesNotReachThePeer() {
         working = Set.of(OTHER);
         secondsUntil(RELAY);
         int seconds = secondsUntil(OTHER);
@@ -190,7 +190,7 @@ class PeerPathTest {
     }
 
     @Test
-    void anEndpointThatWorksIsLeftAloneWhateverElseAnswers() {
+    void keepsAWorkingEndpoint() {
         Endpoint roamed = endpoint("203.0.113.9", 4000);
         inUse = roamed;
         working = Set.of(roamed, FAR, RELAY);
@@ -212,7 +212,7 @@ class PeerPathTest {
     }
 
     @Test
-    void whoIsAskedThroughTheTunnelAsksBack() {
+    void aCallTriggersProbes() {
         path = path(false);
         working = Set.of(RELAY);
         secondsUntil(RELAY);
@@ -223,7 +223,7 @@ class PeerPathTest {
     }
 
     @Test
-    void questionsOnlyOpenThisNodesNatUntilThePeerHasHeardTheCall() {
+    void probesHaveALowTtlUntilTheCallIsAnswered() {
         hidden = true;
         working = Set.of(RELAY);
         secondsUntil(RELAY);
@@ -236,48 +236,48 @@ class PeerPathTest {
         assertTrue(first.call() && first.hops() > 0, first.toString());
         nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
         assertTrue(path.next(nowNanos).hops() > 0);
-        path.answeredInside(nowNanos);
+        path.callReplied(nowNanos);
         nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
         assertEquals(0, path.next(nowNanos).hops());
     }
 
     @Test
-    void aPeerBehindANatIsAskedOnlyWhereItMayBeNearUntilItAsksToo() {
+    void probesAPeerBehindNatOnlyOnLinkAtFirst() {
         hidden = true;
-        path.know(reach(), relays, nowNanos);
+        path.update(reach(), relays, nowNanos);
         assertEquals(List.of(NEAR), path.next(nowNanos).direct());
     }
 
     @Test
-    void fromWhereThePeerAskedItIsAskedToo() {
+    void probesTheSourceOfThePeersProbe() {
         Endpoint mapped = endpoint("192.0.2.1", 40_112);
         working = Set.of(RELAY, mapped);
         secondsUntil(RELAY);
-        assertTrue(path.askedFrom(mapped, nowNanos));
+        assertTrue(path.probedFrom(mapped, nowNanos));
         assertTrue(secondsUntil(mapped) <= 1);
     }
 
     @Test
-    void whoNamesOtherEndpointsAgainAndAgainIsAskedNoMoreOften() {
+    void endpointChangesAreRateLimited() {
         int questions = 0;
         for (int tick = 0; tick < 1000; tick++) {
             direct = List.of(endpoint("203.0.113.1", 1 + tick));
-            path.know(reach(), List.of(), nowNanos);
+            path.update(reach(), List.of(), nowNanos);
             questions += path.next(nowNanos).direct().size();
             nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
         }
         assertTrue(questions <= 41, questions + " in 10 s");
     }
 
-    /// A call through the tunnel counts as little as news of the peer's endpoints.
+    /// A call through the tunnel is rate-limited like an update of the peer's endpoints.
     @Test
-    void whoCallsAgainAndAgainIsAskedNoMoreOften() {
+    void callsAreRateLimited() {
         working = Set.of(RELAY);
         secondsUntil(RELAY);
         int rounds = 0;
         for (int tick = 0; tick < 1000; tick++) {
             path.called(nowNanos);
-            path.askedFrom(endpoint("203.0.113.1", 1 + tick), nowNanos);
+            path.probedFrom(endpoint("203.0.113.1", 1 + tick), nowNanos);
             rounds += path.next(nowNanos).direct().isEmpty() ? 0 : 1;
             nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
         }
@@ -285,13 +285,13 @@ class PeerPathTest {
     }
 
     @Test
-    void aPeerThatItsRelaysDoNotReachIsAskedBeyondItsNat() {
+    void probesThePublicEndpointIfRelaysFail() {
         hidden = true;
         direct = List.of(FAR);
         int full = 0;
         for (int tick = 0; tick < 600; tick++) {
             observe(inUse, 0, sent += 10);
-            path.know(reach(), relays, nowNanos);
+            path.update(reach(), relays, nowNanos);
             PeerPath.Round round = path.next(nowNanos);
             full += round.hops() == 0 && round.direct().contains(FAR) ? 1 : 0;
             Endpoint choice = path.pending();
