@@ -62,7 +62,7 @@ class ContainersTest {
     }
 
     @Test
-    void theNodeItselfHasAnotherAddressOfTheBlock() throws IOException {
+    void theHostGetsItsOwnAddress() throws IOException {
         Container blue = attach("blue", BLUE, null);
         IpAddress host = containers.hostAddress();
         assertNotEquals(blue.address(), host);
@@ -139,7 +139,7 @@ class ContainersTest {
     }
 
     @Test
-    void aNamespaceWithAnInterfaceAlreadyIsRefused() throws IOException {
+    void refusesATakenInterfaceName() throws IOException {
         attach("blue", BLUE, null);
         assertThrows(RefusedException.class, () -> attach("other", BLUE, null));
         assertEquals(1, containers.all().size());
@@ -165,7 +165,7 @@ class ContainersTest {
     }
 
     @Test
-    void aRestartFindsEverythingAsItWas() throws IOException {
+    void stateSurvivesARestart() throws IOException {
         Container blue = attach("blue", BLUE, IpAddress.parse("10.100.0.3"));
         Container red = attach("red", RED, null);
         Containers again = restarted();
@@ -199,7 +199,7 @@ class ContainersTest {
     }
 
     @Test
-    void aHostThatLosesItsAddressTakesAnotherAndIsolatesNobody() throws IOException {
+    void aHostAddressConflictAffectsNoContainer() throws IOException {
         IpAddress lost = containers.hostAddress();
         Member other = claiming(new Claim(IpPrefix.of(lost), 1));
         assertEquals(List.of(), containers.settle(List.of(other), nowNanos));

@@ -45,7 +45,7 @@ public final class FakeAttacher implements Attacher {
         namespaces.put(Path.of(path), new NamespaceId(4, inode));
     }
 
-    /// Ends all containers: their namespaces go, and their links with them.
+    /// Stops all containers, which removes their namespaces and links.
     public void reset() {
         if (kernel != null) {
             attached.stream()
@@ -108,12 +108,12 @@ public final class FakeAttacher implements Attacher {
         return links.get(container.hostInterface());
     }
 
-    /// Changes what the containers have on their links, as somebody inside may.
+    /// Changes the containers' links, as a process inside may.
     public void alter(UnaryOperator<ContainerLink> change) {
         links.replaceAll((_, link) -> change.apply(link));
     }
 
-    /// As it is in a namespace without another network.
+    /// The link as configured in a namespace without another network.
     private static ContainerLink link(Container container, IpAddress ipv6, int mtu) {
         return new ContainerLink(
                 container.hostInterface(),

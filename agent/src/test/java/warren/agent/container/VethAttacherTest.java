@@ -45,7 +45,7 @@ class VethAttacherTest {
     /// If the host's end were up before it has its settings, a container could add a route on the
     /// host by a router advertisement.
     @Test
-    void theHostsEndIsMadeDown() throws IOException {
+    void theHostEndStartsDown() throws IOException {
         try (var host = NetworkNamespace.createUnnamed();
                 var inside = NetworkNamespace.createUnnamed();
                 var attacher = host.run(() -> VethAttacher.open());
@@ -106,7 +106,7 @@ class VethAttacherTest {
         }
     }
 
-    /// Whichever link comes first, each leads to its own network.
+    /// Whichever link comes first, each routes its own network.
     @Test
     void aContainerMayBeOnTwoNetworks() throws IOException {
         for (boolean separateFirst : new boolean[] {true, false}) {
@@ -152,7 +152,7 @@ class VethAttacherTest {
 
     /// Podman's networks, which may come later, have a metric of 100.
     @Test
-    void theWayOutsideOfAnotherNetworkIsPreferred() throws IOException {
+    void prefersAnotherNetworksDefaultRoute() throws IOException {
         try (var host = NetworkNamespace.createUnnamed();
                 var inside = NetworkNamespace.createUnnamed();
                 var attacher = host.run(VethAttacher::open);

@@ -30,7 +30,7 @@ import warren.control.Step;
 class AssessmentTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
 
-    /// Stands among the facts for a refused join exchange.
+    /// Among the facts, represents a refused join exchange.
     private static final String REFUSED = "OTHER_SECRET";
 
     private static Member member(int number, MemberState state) {
@@ -228,7 +228,7 @@ class AssessmentTest {
     }
 
     @Test
-    void aliveWithASessionIsNotConnectedIfPingsGoUnanswered() {
+    void unansweredPingsOverrideAFreshSession() {
         List<Member> all =
                 IntStream.range(0, 3).mapToObj(i -> member(i, MemberState.ALIVE)).toList();
         Contact session = new Contact(null, NOW, null, null, NOW, null, true);

@@ -153,7 +153,7 @@ class DiagnosisTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FIREWALL_DROPS_DNS", "FIREWALL_DROPS_TUNNEL", "VXLAN_BLOCKED"})
-    void aFirewallThatDropsIsNotCleared(ProblemCode drops) {
+    void aDroppingFirewallIsNotReportedHealthy(ProblemCode drops) {
         assertFalse(side("a", 0, drops, "wg0", null).steps().toString().contains(Steps.NO_DROPS));
     }
 

@@ -57,7 +57,7 @@ class TrustMismatchesTest {
     }
 
     @Test
-    void aNarrowerOrWiderSubnetOfTheSameLanIsNamed() {
+    void reportsOverlappingSubnets() {
         assertEquals(
                 List.of(
                         "this node trusts 10.0.0.0/24, and 10.0.0.0/25 is trusted by b, c:"
@@ -70,7 +70,7 @@ class TrustMismatchesTest {
     }
 
     @Test
-    void whoIsThereWithoutTrustIsNamed() {
+    void listsNodesThatDoNotTrustTheirSubnet() {
         IpPrefix lan = IpPrefix.parse("192.0.2.0/24"); // of all test nodes
         IpPrefix elsewhere = IpPrefix.parse("10.0.0.0/24");
         MembersView view = view(node("a", 1), node("b", 2), node("c", 3, lan.toString()));
@@ -79,7 +79,7 @@ class TrustMismatchesTest {
     }
 
     @Test
-    void otherLansAndSharedSubnetsAreNot() {
+    void ignoresOtherLansAndSharedSubnets() {
         assertEquals(
                 List.of(),
                 sentences(

@@ -20,8 +20,8 @@ import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// A network stack in memory that says its state in the words of `ip` and `sysctl`, so that anyone
-/// who knows Linux can judge a test's expectation.
+/// An in-memory network stack that prints its state in the syntax of `ip` and `sysctl`, so that
+/// anyone who knows Linux can check a test's expectation.
 public final class FakeKernel implements Kernel {
     private final List<Link> links = new ArrayList<>();
     private final List<AssignedAddress> addresses = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class FakeKernel implements Kernel {
         return links.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);
     }
 
-    /// Has `changed` called after each change, as the kernel's events would.
+    /// Calls `changed` after each change, like the kernel's events.
     public void watch(Runnable changed) {
         listener = changed;
     }
@@ -68,7 +68,7 @@ public final class FakeKernel implements Kernel {
         return link;
     }
 
-    /// Removes a link with all that is on it; nothing where there is none.
+    /// Removes a link with its addresses and routes, if it exists.
     public void removeLink(String name) {
         Link link = snapshot().link(name);
         if (link != null) {
@@ -86,7 +86,7 @@ public final class FakeKernel implements Kernel {
         peers.removeIf(peer -> peer.link() == index);
     }
 
-    /// Puts an address there, as an administrator would.
+    /// Adds an address, as an administrator would.
     public void assign(Link link, String address) {
         String[] parts = address.split("/", 2);
         addresses.add(
@@ -99,12 +99,12 @@ public final class FakeKernel implements Kernel {
                         Set.of()));
     }
 
-    /// Puts a route there, as an administrator would.
+    /// Adds a route, as an administrator would.
     public void route(Route route) {
         routes.add(route);
     }
 
-    /// Puts a rule there, as an administrator would.
+    /// Adds a rule, as an administrator would.
     public void rule(Rule rule) {
         String any = rule.family() == Family.INET ? "0.0.0.0/0" : "::/0";
         rules.add(new RuleEntry(rule, IpPrefix.parse(any), 0));
@@ -157,7 +157,7 @@ public final class FakeKernel implements Kernel {
             }
             case Change.SetLink(int index, LinkSettings wanted) -> set(index, wanted);
             case Change.DeleteLink(int index) -> delete(index);
-            case Change.IsolatePort _ -> {} // nobody asks
+            case Change.IsolatePort _ -> {} // unused in tests
             case Change.AddAddress(var address) -> addresses.add(address);
             case Change.DeleteAddress(var address) -> addresses.remove(address);
             case Change.AddRoute(var route) -> {
@@ -208,7 +208,7 @@ public final class FakeKernel implements Kernel {
     @Override
     public void close() {}
 
-    /// The link that a packet to this address leaves by; null where it goes nowhere.
+    /// The link that a packet to this address leaves by; null if it is unreachable.
     public @Nullable String route(IpAddress destination) {
         Route best = routeTo(destination);
         return best == null ? null : name(best.link());
@@ -241,7 +241,7 @@ public final class FakeKernel implements Kernel {
         return setting + " " + link;
     }
 
-    /// The whole state, one line a thing.
+    /// The whole state, one line per item.
     public String render() {
         StringBuilder text = new StringBuilder();
         for (Link link : links) {

@@ -11,7 +11,7 @@ import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.sysctl.LinkSetting;
 
-/// Settings of the links around the overlay network, before, while and after it has containers.
+/// The sysctls of the uplinks before, while and after the node has containers.
 class ForwardingTest {
     private final FakeKernel kernel = new FakeKernel();
 
@@ -41,7 +41,7 @@ class ForwardingTest {
     }
 
     @Test
-    void linksToTheOutsideForwardAndGoOnHearingRoutersAlsoLaterOnes() throws IOException {
+    void uplinksForwardAndKeepAcceptingRouterAdvertisements() throws IOException {
         on();
         up("eth1");
         assertEquals(
@@ -58,7 +58,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aRouterStaysWhatItWas() throws IOException {
+    void leavesARouterUnchanged() throws IOException {
         for (String link : List.of("all", "eth0")) {
             kernel.apply(new Change.Set(LinkSetting.IPV4_FORWARDING, link, 1));
             kernel.apply(new Change.Set(LinkSetting.IPV6_FORWARDING, link, 1));

@@ -44,7 +44,7 @@ class HostNetworkTest {
     }
 
     @Test
-    void onlyAddressesThatOthersMayReachAreEndpointsTheDefaultRoutesFirst() {
+    void listsReachableAddressesWithDefaultRouteFirst() {
         assertEquals(
                 List.of("198.51.100.5", "2001:db8::5", "10.0.0.5"),
                 underlay().ownAddresses().stream().map(IpAddress::toString).toList());
@@ -56,25 +56,25 @@ class HostNetworkTest {
     }
 
     @Test
-    void theTunnelToAPeerIsAsWideAsTheRouteThere() {
+    void tunnelMtuFollowsTheRoute() {
         assertEquals(8920, mtuTo("10.0.0.7"));
         assertEquals(1420, mtuTo("192.0.2.9"));
         assertEquals(1320, mtuTo("203.0.113.9"));
     }
 
     @Test
-    void withoutPeersTheLinksDecide() {
+    void linkMtuAppliesWithoutPeers() {
         assertEquals(1500, underlay().mtuOfLinks());
     }
 
     @Test
-    void noPathTakesLessThanIpv6Needs() {
+    void mtuHasALowerBound() {
         route("233.252.0.0/24", wan, null, 600);
         assertEquals(1200, mtuTo("233.252.0.1"));
     }
 
     @Test
-    void aNetworkThatOverlapsARouteIsFoundWithItsName() {
+    void findsAndDescribesAnOverlappingRoute() {
         HostNetwork underlay = underlay();
         Route route = Objects.requireNonNull(underlay.overlap(IpPrefix.parse("10.0.0.0/16")));
         assertEquals("10.0.0.0/24 dev eth1", underlay.describe(route));
@@ -89,7 +89,7 @@ class HostNetworkTest {
     }
 
     @Test
-    void aRouteInAnotherTableOverlapsWhereARuleLeadsThere() {
+    void anotherTableOverlapsOnlyIfARuleUsesIt() {
         kernel.route(
                 Route.to(IpPrefix.parse("10.150.0.0/16"))
                         .dev(wan.index())

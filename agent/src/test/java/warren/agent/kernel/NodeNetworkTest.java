@@ -17,7 +17,7 @@ import warren.linux.route.RtnetlinkConstants;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Ownership in, the network stack's state out, in the words of `ip`.
+/// From address ownership to the network stack's state, in the syntax of `ip`.
 class NodeNetworkTest {
     private final FakeKernel kernel = new FakeKernel();
     private Link tunnel;
@@ -40,7 +40,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void aNodeWithOnePeerAndOneContainerLooksLikeThis() throws IOException {
+    void configuresOnePeerAndOneContainer() throws IOException {
         apply(network(List.of("10.100.8.0/26", "fd22:0:0:0:0:0:a64:800/122"), true));
         assertEquals(
                 """
@@ -81,7 +81,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void flushedRoutesComeBackAndNothingElseHappens() throws IOException {
+    void restoresOnlyFlushedRoutes() throws IOException {
         NodeNetwork network = network(List.of("10.100.8.0/26"), true);
         apply(network);
         String before = kernel.render();
@@ -93,7 +93,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void anotherMtuOrSourceReplacesOurRouteAndNothingReplacesAnothers() throws IOException {
+    void replacesOwnRoutesButNeverForeignOnes() throws IOException {
         NodeNetwork network = network(List.of("10.100.8.0/26"), false);
         apply(network);
         kernel.route(
@@ -116,7 +116,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void aPeersBlockLeavesWithThePeer() throws IOException {
+    void removesTheRoutesOfARemovedPeer() throws IOException {
         apply(network(List.of("10.100.8.0/26", "10.100.0.3/32"), false));
         apply(network(List.of("10.100.0.3/32"), false));
         String text = kernel.render();
@@ -126,7 +126,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void aPeerBehindANarrowerPathIsSentSmallerPackets() throws IOException {
+    void aLowerPathMtuLowersTheRouteMtu() throws IOException {
         peerMtu = 1320;
         apply(network(List.of("10.100.8.0/26"), false));
         List<String> narrow =
@@ -154,7 +154,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void aPeerByVxlanIsANeighbourWithRoutesAndNothingIsLeftOfItAfterwards() throws IOException {
+    void addsAndRemovesAVxlanPeer() throws IOException {
         NodeNetwork encrypted = network(List.of("10.100.8.0/26", "fd22::a64:800/122"), true);
         apply(encrypted);
         String before = kernel.render();
@@ -196,7 +196,7 @@ class NodeNetworkTest {
         assertTrue(!kernel.render().contains("FORWARDING"), kernel.render());
     }
 
-    /// A container could plant a route on the host by a router advertisement before.
+    /// Otherwise a container could add a route on the host with a router advertisement.
     @Test
     void aContainersLinkIsSetUpOnlyAfterItsSettings() throws IOException {
         List<String> order =
@@ -219,7 +219,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void withoutAGuardAllLinksOfWarrenAndNoOthersAreDown() throws IOException {
+    void closingTakesDownOnlyWarrensLinks() throws IOException {
         apply(network(List.of("10.100.8.0/26"), true));
         kernel.apply(new Change.SetLink(1, LinkSettings.NONE.withUp(true)));
         KernelPlan.closed(kernel.snapshot()).forEach(kernel::apply);
@@ -229,7 +229,7 @@ class NodeNetworkTest {
 
     /// The records lag behind the local containers while a conflict is being resolved.
     @Test
-    void aLocalContainerKeepsItsRouteIfAPeerIsListedWithTheSameAddress() throws IOException {
+    void aLocalContainerRouteBeatsAPeerRoute() throws IOException {
         List<String> same = List.of("10.100.4.2/32", "fd22::a64:402/128");
         apply(network(same, true));
         assertEquals(List.of(), changes(network(same, true)));
@@ -237,7 +237,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void aStaleAddressOnTheTunnelGoes() throws IOException {
+    void removesAStaleTunnelAddress() throws IOException {
         kernel.assign(tunnel, "10.100.9.9/32");
         kernel.assign(tunnel, "fe80::1234/64");
         apply(network(List.of(), false));

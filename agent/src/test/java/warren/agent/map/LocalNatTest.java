@@ -18,7 +18,7 @@ class LocalNatTest {
     }
 
     @Test
-    void theEndpointIsWhatMostSee() {
+    void picksTheMajorityEndpoint() {
         assertEquals(
                 new LocalNat(OTHER, true, true),
                 LocalNat.of(List.of(ONE, OTHER, OTHER), false, true));
@@ -27,7 +27,7 @@ class LocalNatTest {
     }
 
     @Test
-    void oneMemberAloneIsNotBelievedAgainstOthers() {
+    void ignoresASingleContradictedMember() {
         assertNull(LocalNat.of(List.of(ONE), true, true));
         assertNull(LocalNat.of(List.of(), false, true));
     }

@@ -93,7 +93,7 @@ class NetworkMapPropertyTest {
     }
 
     @Test
-    void vxlanNeedsMutualTrustAndAVerifiedLivePeerAndNoPathExceedsTheTunnel() {
+    void vxlanAndMtuInvariantsHold() {
         int unencrypted = 0;
         for (int round = 0; round < 5 * CLUSTERS; round++) {
             List<Member> all = cluster();

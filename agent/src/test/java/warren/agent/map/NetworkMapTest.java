@@ -31,7 +31,7 @@ class NetworkMapTest {
     private final Random random = new Random(7);
 
     @Test
-    void aPeersAllowedIpsAreItsAddressAndItsClaimsInBothFamilies() {
+    void allowedIpsCoverNodeAddressAndClaims() {
         NodeRecord own = record();
         NodeRecord other = record(claim("10.100.4.0/26", 1), claim("10.100.0.3/32", 2));
         NetworkMap map = map(own, member(other, MemberState.ALIVE));
@@ -107,7 +107,7 @@ class NetworkMapTest {
     }
 
     @Test
-    void prefixesOnlyAskedForAreNotRouted() {
+    void tentativeClaimsAreNotRouted() {
         NodeRecord owner = record(claim("10.100.4.0/26", 3));
         NodeRecord asking = record(new Claim(IpPrefix.parse("10.100.4.9/32"), 1, true));
         NetworkMap map = map(owner, member(asking, MemberState.ALIVE));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 
-/// What a container sends, and reads of an answer: another codec than the one tested.
+/// A DNS client's codec, independent of the one under test.
 public final class Dns {
     private Dns() {}
 

@@ -296,7 +296,7 @@ class ResolverTest implements Resolver.Directory {
 
     @ParameterizedTest
     @ValueSource(ints = {DnsHeader.NXDOMAIN, DnsHeader.SERVFAIL, DnsHeader.NOERROR})
-    void aDenialWaitsForAStartingContainer(int code) {
+    void aNegativeResponseWaitsForAStartingContainer(int code) {
         upstream = query -> query.respond(code);
         there.set(0, unnamed("10.100.1.2"));
         var found = send(APP, "late", "A");
@@ -354,7 +354,7 @@ class ResolverTest implements Resolver.Directory {
     }
 
     @Test
-    void deniesNothingUntilItHasSynchronized() {
+    void sendsNoNxdomainUntilSynchronized() {
         synced = false;
         maxDelay = Duration.ZERO;
         assertEquals("SERVFAIL", send(APP, "missing.warren.internal", "A").join());

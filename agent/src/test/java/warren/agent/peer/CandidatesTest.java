@@ -28,7 +28,7 @@ class CandidatesTest {
     }
 
     @Test
-    void whereItWasSeenAndSaidComesFirst() {
+    void observedAndAnnouncedComesFirst() {
         assertEquals(
                 List.of("203.0.113.7:51820", "10.0.0.7:51820", "198.51.100.7:51820"),
                 of("203.0.113.7", "198.51.100.7:51820", "10.0.0.7:51820", "203.0.113.7:51820"));
@@ -42,7 +42,7 @@ class CandidatesTest {
     }
 
     @Test
-    void whereItWasOnlySeenComesLastWithThePortItSaid() {
+    void observedOnlyComesLastWithTheAnnouncedPort() {
         assertEquals(
                 List.of("198.51.100.7:5000", "203.0.113.99:5000"),
                 of("203.0.113.99", "198.51.100.7:5000"));
@@ -56,14 +56,14 @@ class CandidatesTest {
     }
 
     @Test
-    void addressesOfTheOverlayAreNever() {
+    void overlayAddressesAreExcluded() {
         assertEquals(
                 List.of("198.51.100.7:51820"),
                 of("10.100.4.1", "10.100.4.1:51820", "[fd11::7]:51820", "198.51.100.7:51820"));
     }
 
     @Test
-    void aNodeThatSaidNothingHasNoCandidates() {
+    void noAnnouncedEndpointsMeansNoCandidates() {
         assertEquals(List.of(), of("203.0.113.99"));
     }
 

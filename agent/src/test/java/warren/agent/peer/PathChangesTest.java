@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.FastCurves;
 
-/// How long two nodes that talk to each other are cut off when something on their way changes, on
-/// virtual time. Two others are in the open.
+/// Measures the outage between two communicating nodes when their path changes, in virtual time.
+/// Two other nodes have public addresses.
 @ExtendWith(FastCurves.class)
 class PathChangesTest {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -45,7 +45,7 @@ class PathChangesTest {
         return Double.POSITIVE_INFINITY;
     }
 
-    /// The longest time in the next minute in which one of them hears nothing.
+    /// The longest time in the next minute in which one of them receives nothing.
     private double longestSilence(String what) {
         long longest = 0;
         for (int ticks = 0; ticks < 600; ticks++) {
@@ -59,7 +59,7 @@ class PathChangesTest {
     }
 
     @Test
-    void routersThatAcceptEverythingArePassedWithinSeconds() {
+    void traversesPermissiveRoutersWithinSeconds() {
         start(SimulatedNat.ACCEPTING);
         double seconds = secondsUntilDirect();
         System.out.printf("accepting routers: %.1f s%n", seconds);
@@ -67,7 +67,7 @@ class PathChangesTest {
     }
 
     @Test
-    void aNatThatForgetsADirectPathIsPassedAgain() {
+    void recoversFromALostNatMapping() {
         start(SimulatedNat.PORT_RESTRICTED);
         assertTrue(secondsUntilDirect() < 10);
         internet.pass(TimeUnit.SECONDS.toNanos(30));

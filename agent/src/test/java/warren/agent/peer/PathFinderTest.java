@@ -22,8 +22,8 @@ import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
-/// A node behind a NAT, an open member that can forward, and a peer behind a NAT of its own. The
-/// test answers for the open member, and for nobody else.
+/// A node behind NAT, a public member that can relay, and a peer behind another NAT. The test
+/// replies only for the public member.
 class PathFinderTest {
     private static final NodeId SELF = new NodeId(0, 1);
     private static final NodeId OPEN = new NodeId(0, 2);
@@ -45,7 +45,7 @@ class PathFinderTest {
     private Endpoint seen = OUTSIDE;
     private long answers;
 
-    /// Whether the peer answers first what others are asked.
+    /// Whether the peer replies first to probes that were sent to others.
     private boolean spoiled;
 
     private long nowNanos;
@@ -71,7 +71,7 @@ class PathFinderTest {
                 Topologies.of(SELF, OWN.address(), List.of(), List.of(open, peer)), nowNanos);
     }
 
-    /// Passes some seconds. The open member answers all that it is asked.
+    /// Advances some seconds. The public member replies to every probe.
     private void pass(int seconds) {
         long end = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
         observe();
@@ -113,7 +113,7 @@ class PathFinderTest {
     }
 
     @Test
-    void aNodeBehindANatNamesAMemberThatForwardsAndReachesOthersThere() {
+    void aNodeBehindNatAnnouncesAndUsesARelay() {
         know(true);
         pass(3);
         PathSnapshot news = finder.snapshot();
@@ -125,7 +125,7 @@ class PathFinderTest {
     }
 
     @Test
-    void aNodeInTheOpenNamesNobody() {
+    void aPublicNodeAnnouncesNoRelay() {
         seen = OWN;
         know(false);
         pass(3);
@@ -136,7 +136,7 @@ class PathFinderTest {
     }
 
     @Test
-    void aNodeInTheOpenThatIsCutOffFromAMemberNamesOneToo() {
+    void aPublicNodeCutOffFromAMemberAnnouncesARelay() {
         seen = OWN;
         know(false);
         for (int second = 0; second < 15; second++) {
@@ -146,7 +146,7 @@ class PathFinderTest {
     }
 
     @Test
-    void aRelayThatHasLeftIsAskedNothing() {
+    void aRelayThatLeftIsNotProbed() {
         know(true);
         pass(3);
         finder.updateTopology(
@@ -156,7 +156,7 @@ class PathFinderTest {
     }
 
     @Test
-    void nobodyAnswersForAnother() {
+    void ignoresAReplyFromTheWrongPeer() {
         know(true);
         spoiled = true;
         pass(10);
@@ -164,7 +164,7 @@ class PathFinderTest {
     }
 
     @Test
-    void anOldAnswerFromElsewhereMovesNoPath() {
+    void aReplayedReplyChangesNoPath() {
         know(false);
         Endpoint elsewhere = endpoint("10.1.0.66", 51820);
         for (int i = 0; i < 20; i++) {

@@ -31,7 +31,7 @@ import warren.net.PublicKey;
 import warren.tunnel.relay.RelayOptions;
 import warren.wireguard.X25519;
 
-/// What a node answers. The test is its peer.
+/// Which probes a node answers. The test acts as its peer.
 class PathLoopTest {
     private static final int PORT = 51820;
     private static final PrivateKey OWN = key(1);
@@ -104,7 +104,7 @@ class PathLoopTest {
     }
 
     @Test
-    void aQuestionIsAnsweredOnceAndWithoutGivingMoreThanItCost() {
+    void answersAProbeOnceWithoutAmplification() {
         byte[] request = new Probe(Probe.LENGTH, 7, null).seal(key);
         assertEquals(1, answersTo(request));
         assertEquals(request.length, answers.getFirst().length);
@@ -127,9 +127,9 @@ class PathLoopTest {
         assertEquals(0, answersTo(answers.getFirst())); // its own answer, sent back
     }
 
-    /// Somebody may repeat a member's question from elsewhere, or fake its source.
+    /// An attacker may replay a member's probe from elsewhere, or spoof its source.
     @Test
-    void theRelayListsAMemberOnlyWhereItAnswers() throws IOException {
+    void theRelayListsOnlyVerifiedEndpoints() throws IOException {
         Endpoint relay = Endpoint.of(node.address(), RelayOptions.PORT);
         byte[] request = new Probe(Probe.LENGTH, 7, null).seal(key);
         MemoryHost stranger = network.add();
@@ -141,7 +141,7 @@ class PathLoopTest {
         network.pass(Duration.ofSeconds(1));
         assertEquals(1, heard.size());
         elsewhere.send(relay, heard.getFirst());
-        socket.send(relay, new Probe(Probe.LENGTH, 0, relay).seal(key)); // to no question
+        socket.send(relay, new Probe(Probe.LENGTH, 0, relay).seal(key)); // to no probe
         network.pass(Duration.ofSeconds(1));
         assertFalse(Files.exists(directory.resolve("members")));
 

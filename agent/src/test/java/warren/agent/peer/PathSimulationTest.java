@@ -24,7 +24,7 @@ class PathSimulationTest {
     /// How many others each node talks to.
     private static final int PARTNERS = 3;
 
-    /// What a node may send once for each other, in bytes: some questions and answers.
+    /// What a node may send once per peer, in bytes: a few probes and replies.
     private static final int MOST_AT_FIRST = 600;
 
     /// What it may send afterwards, in bytes a second.
@@ -36,7 +36,7 @@ class PathSimulationTest {
     private final SimulatedInternet internet = new SimulatedInternet();
 
     @Test
-    void allPairsWithTrafficReachEachOtherDirectlyWhereTheirNatsLetThem() {
+    void activePairsConnectDirectlyIfTheirNatsAllow() {
         Random random = new Random(7);
         for (int i = 0; i < NODES; i++) {
             internet.add(i % 2 == 0 ? SimulatedNat.NONE : NATS.get(i / 2 % NATS.size()));

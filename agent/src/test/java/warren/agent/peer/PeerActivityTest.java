@@ -45,7 +45,7 @@ class PeerActivityTest {
     }
 
     @Test
-    void aHandshakeThatIsNotAnsweredIsSilenceAfterTheSecondTry() {
+    void silentAfterTwoUnansweredHandshakes() {
         look(0, -1, 0, 0);
         look(1, -1, 0, 148);
         assertFalse(isSilent(5));
@@ -55,7 +55,7 @@ class PeerActivityTest {
     }
 
     @Test
-    void aSessionThatCarriesNothingBackIsSilenceFromTheFirstPacketOn() {
+    void silenceStartsAtTheFirstUnansweredPacket() {
         look(0, 0, 500, 500);
         look(5, 0, 600, 600);
         look(10, 0, 600, 1000);
@@ -66,9 +66,9 @@ class PeerActivityTest {
         assertFalse(isSilent(100));
     }
 
-    /// Its handshake messages arrive, and a firewall there keeps out what we answer.
+    /// Its handshake messages arrive, and a firewall there drops the responses.
     @Test
-    void aPeerThatAsksAgainAndAgainDoesNotHearTheAnswers() {
+    void repeatedInitiationsCountAsSilence() {
         for (int second = 0; second <= 40; second += 5) {
             look(second, -1, 148 * second / 5, 92 * second / 5);
             assertEquals(second >= 25, isSilent(second), "at " + second);
@@ -78,9 +78,9 @@ class PeerActivityTest {
         assertFalse(isSilent(46));
     }
 
-    /// They are all that an idle session sends: 32 bytes each 25 s, and nobody answers them.
+    /// They are all that an idle session sends: 32 bytes each 25 s, and they get no reply.
     @Test
-    void keepalivesAloneAskNothing() {
+    void keepalivesExpectNoReply() {
         look(0, 0, 500, 500);
         for (int second = 1; second < 120; second++) {
             look(second, 0, 500, 532 + second / 25 * 32);
@@ -112,7 +112,7 @@ class PeerActivityTest {
     }
 
     @Test
-    void aDeviceThatStartedAnewIsNotSilent() {
+    void aRestartedDeviceIsNotSilent() {
         look(0, 0, 500, 5000);
         look(1, 0, 500, 9000);
         look(2, -1, 0, 0);

@@ -27,7 +27,7 @@ import warren.net.IpAddress;
 import warren.net.PublicKey;
 import warren.tunnel.relay.RotatedKeys;
 
-/// For whom a node forwards. Its relay's process is always there.
+/// Which members a node relays for. The relay process always runs.
 class RelayRegistrarTest {
     private static final NodeId A = new NodeId(0, 1);
     private static final NodeId B = new NodeId(0, 2);
@@ -63,7 +63,7 @@ class RelayRegistrarTest {
     }
 
     @Test
-    void memberKeepsItsFirstLineThroughRotationsAndAnAgentRestart() throws IOException {
+    void listedKeySurvivesRotationsAndRestart() throws IOException {
         admit(A, HERE);
         Map<NodeId, WireguardKeys> rotated = Map.of(A, new WireguardKeys(key(7), key(8)));
         desk.update(rotated);
@@ -95,7 +95,7 @@ class RelayRegistrarTest {
     }
 
     @Test
-    void membersAreListedWhereTheyWereSeenLast() throws IOException {
+    void listsMembersAtTheirLastEndpoint() throws IOException {
         assertFalse(desk.admit(A, HERE), "the process has to start");
         assertTrue(admit(A, HERE));
         assertTrue(admit(A, THERE));
@@ -103,14 +103,14 @@ class RelayRegistrarTest {
     }
 
     @Test
-    void aMemberTakesTheEndpointThatANatGaveItFromAnother() throws IOException {
+    void aReassignedNatPortReplacesTheOldMember() throws IOException {
         assertTrue(admit(A, HERE));
         assertTrue(admit(B, HERE));
         assertEquals(List.of(line(B, HERE)), listed());
     }
 
     @Test
-    void aMemberIsAskedAFewTimesASecondHoweverOftenItClaimsToHaveMoved() {
+    void challengesAreRateLimited() {
         Probe request = new Probe(Probe.LENGTH, 1, null);
         assertTrue(desk.challenge(A, HERE, request, 1));
         assertFalse(desk.challenge(A, THERE, request, 2));
@@ -122,7 +122,7 @@ class RelayRegistrarTest {
     }
 
     @Test
-    void whoIsNoPeerAnyMoreOrDoesNotAskIsTakenOff() throws IOException {
+    void removesFormerPeersAndExpiredMembers() throws IOException {
         admit(A, HERE);
         admit(B, THERE);
         desk.update(peers(A));
@@ -133,7 +133,7 @@ class RelayRegistrarTest {
     }
 
     @Test
-    void aNewAgentGoesOnWithTheListUntilTheNodeLeaves() throws IOException {
+    void theListSurvivesARestartUntilTheNodeLeaves() throws IOException {
         admit(A, HERE);
         RelayRegistrar next = new RelayRegistrar(host, directory, 300);
         next.resume();

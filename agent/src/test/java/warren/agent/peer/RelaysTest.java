@@ -29,7 +29,7 @@ class RelaysTest {
         return Endpoint.of(IpAddress.parse("192.0.2." + host), 51822);
     }
 
-    /// Passes a minute in which these relays answer; returns how often they were asked.
+    /// Advances a minute in which these relays reply; returns how often they were probed.
     private int minute(long start, Set<NodeId> answering) {
         int asked = 0;
         for (long millis = 0; millis < 60_000; millis += 100) {
@@ -45,7 +45,7 @@ class RelaysTest {
     }
 
     @Test
-    void aRelayIsRemindedBeforeANatForgetsAndLeftWhenItIsSilent() {
+    void refreshesNatMappingsAndDropsSilentRelays() {
         relays.want(BOTH.keySet(), BOTH, 0);
         assertFalse(relays.isUsable(R));
         assertEquals(6, minute(0, BOTH.keySet()));
@@ -56,7 +56,7 @@ class RelaysTest {
     }
 
     @Test
-    void bothEndsOfAPairComeToTheSameOrder() {
+    void bothEndsComputeTheSameOrder() {
         relays.want(BOTH.keySet(), BOTH, 0);
         minute(0, BOTH.keySet());
         List<Endpoint> order = relays.of(A, B, List.of(R, S));
@@ -77,7 +77,7 @@ class RelaysTest {
     }
 
     @Test
-    void relaysThatOthersUseComeFirstUntilTheyAreCrowded() {
+    void prefersSharedRelaysUntilTheyAreFull() {
         NodeId third = new NodeId(0, 5);
         Set<NodeId> able = Set.of(R, S, third);
         assertEquals(S, Relays.ranked(A, able, List.of(S), 4).getFirst());
@@ -89,9 +89,9 @@ class RelaysTest {
                 "as if unused");
     }
 
-    /// Each node is known at all relays: a thousand that start at once must not name as many.
+    /// Each node registers with all relays, so a thousand that start at once must announce few.
     @Test
-    void nodesThatStartAtOnceNameFewRelays() {
+    void nodesThatStartAtOnceAnnounceFewRelays() {
         Set<NodeId> able = new HashSet<>();
         for (int i = 0; i < 500; i++) {
             able.add(new NodeId(0, 1000 + i));

@@ -18,7 +18,7 @@ import warren.net.IpAddress;
 final class SimulatedInternet {
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// Of IPv4 and UDP.
+    /// The length of the IPv4 and UDP headers.
     private static final int HEADERS = 28;
 
     private record Event(long atNanos, long number, Runnable what) {}
@@ -42,7 +42,7 @@ final class SimulatedInternet {
         return nodes.stream().filter(node -> node != self).map(SimulatedPaths::reach).toList();
     }
 
-    /// Drops what comes to a node from an address.
+    /// Drops packets to a node from an address.
     void block(BiPredicate<SimulatedPaths, IpAddress> what) {
         blocked = what;
     }

@@ -17,10 +17,9 @@ enum SimulatedNat {
     FULL_CONE,
     PORT_RESTRICTED,
 
-    /// Like the one before, on a router that accepts what nobody inside has asked for: as Linux
-    /// does without a rule against it. Connection tracking takes that for a conversation of the
-    /// router's own. If the host inside sends there too, it gets another port, until both have been
-    /// silent for 30 s.
+    /// Like the previous kind, on a router that accepts unsolicited packets, as Linux does without
+    /// a rule against them. Conntrack records them as a flow of the router's own. If the inside
+    /// host then sends to their source, it gets another port until both have been silent for 30 s.
     ACCEPTING,
     SYMMETRIC;
 
@@ -43,10 +42,10 @@ enum SimulatedNat {
         private final Map<String, Integer> ports = new HashMap<>();
         private final Set<String> contacted = new TreeSet<>();
 
-        /// When the last datagram of a conversation passed that nobody inside began.
+        /// When each unsolicited flow last saw a datagram.
         private final Map<String, Long> unasked = new HashMap<>();
 
-        /// The conversations that have a port of their own, and when they were used last.
+        /// The flows that have a port of their own, and when they were used last.
         private final Map<String, Long> displaced = new HashMap<>();
 
         private int nextPort = FIRST_PORT;
@@ -72,7 +71,7 @@ enum SimulatedNat {
             return last != null && nanoTime.getAsLong() - last < FORGET_NANOS;
         }
 
-        /// From where a datagram to this endpoint seems to come.
+        /// The translated source of a datagram to this endpoint.
         Endpoint out(Endpoint to) {
             if (SimulatedNat.this == NONE) {
                 return Endpoint.of(address, 51820);

@@ -23,21 +23,21 @@ import warren.net.PresharedKey;
 import warren.net.PublicKey;
 import warren.tunnel.relay.RelayOptions;
 
-/// A node of which only the paths are real: its tunnel sends a byte now and then, and learns where
-/// peers are as WireGuard does. Nodes without a NAT forward for others.
+/// A node in which only path discovery is real. Its tunnel sends an occasional packet, and roams as
+/// WireGuard does. Nodes without NAT relay for others.
 final class SimulatedPaths {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final PublicKey UNUSED_KEY = new PublicKey(new byte[32]);
 
-    /// The bytes of one: a small ping.
+    /// The size of a packet: a small ping.
     private static final int DATAGRAM = 128;
 
     private static final class Link {
         private @Nullable Endpoint at;
 
-        /// The endpoint before, to which our device does not go back for a second.
+        /// The previous endpoint, to which the userspace device does not roam back for a second.
         private @Nullable Endpoint left;
 
         private long leftNanos;
@@ -55,10 +55,10 @@ final class SimulatedPaths {
     private final Map<NodeId, Link> links = new HashMap<>();
     private final Set<NodeId> partners = new HashSet<>();
 
-    /// The members that this node forwards for, and from where they come.
+    /// The members that this node forwards for, and their endpoints.
     private final Map<NodeId, Endpoint> forwarded = new HashMap<>();
 
-    /// When this node's relay runs; 0 before anybody asked for it.
+    /// When this node's relay runs; 0 until a member registers.
     private long relayNanos;
 
     private PathSnapshot snapshot = PathSnapshot.NONE;
@@ -128,8 +128,7 @@ final class SimulatedPaths {
         internet.at(id.low() * 1_000_000, this::second);
     }
 
-    /// What happens once a second: records arrive, the tunnel's device is looked at, and packets
-    /// leave.
+    /// What happens once a second: records arrive, the tunnel's device is read, and packets leave.
     private void second() {
         long nowNanos = internet.nowNanos();
         List<PeerEndpoints> members = internet.others(this);
@@ -230,7 +229,7 @@ final class SimulatedPaths {
         return Endpoint.of(NodeAddress.of(TestNodes.CLUSTER, id), 51820);
     }
 
-    /// @param at where the question arrived
+    /// @param at where the probe arrived
     private void asked(SimulatedPaths by, long number, Endpoint from, Endpoint at) {
         if (at.port() == RelayOptions.PORT) {
             forwarded.put(by.id, from);
@@ -279,7 +278,7 @@ final class SimulatedPaths {
                 });
     }
 
-    /// Sends something through the tunnel. Who gets it learns where it came from.
+    /// Sends something through the tunnel. The receiver learns its source.
     private void tunnel(NodeId peer, Consumer<SimulatedPaths> receive) {
         Endpoint to = link(peer).at;
         if (to == null) {

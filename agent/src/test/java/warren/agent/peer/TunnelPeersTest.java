@@ -57,7 +57,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void peersAreMadeAsWished() throws IOException {
+    void createsTheDesiredPeers() throws IOException {
         settle(START, wanted(alpha, List.of(FIRST), "10.100.4.0/26", "fd11::1/128"));
         assertEquals(
                 """
@@ -70,14 +70,14 @@ class TunnelPeersTest {
     }
 
     @Test
-    void nothingIsChangedWhereNothingDiffers() throws IOException {
+    void changesNothingWithoutADifference() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wanted);
         assertEquals(List.of(), changes(START.plusSeconds(1), wanted));
     }
 
     @Test
-    void aPeerThatIsNotWishedGoesAndTheOthersAreNotTouched() throws IOException {
+    void removesOnlyUnwantedPeers() throws IOException {
         Wanted stays = wanted(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, stays, wanted(beta, List.of(SECOND), "10.100.5.0/26"));
         List<PeerConfig> changes = changes(START.plusSeconds(1), stays);
@@ -85,7 +85,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void onlyTheAllowedIpsThatDifferAreNamed() throws IOException {
+    void changesOnlyDifferingAllowedIps() throws IOException {
         settle(START, wanted(alpha, List.of(FIRST), "10.100.4.0/26", "10.100.0.3/32"));
         PeerConfig change =
                 only(
@@ -114,7 +114,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aPeerThatFellSilentIsTriedElsewhereHoweverYoungItsHandshake() throws IOException {
+    void triesAnotherEndpointDespiteAFreshHandshake() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wanted);
         device.roam(alpha, FIRST, START.plusSeconds(1));
@@ -150,7 +150,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aDeviceMadeAnewSendsAtOnceWhereItsPeersWere() throws IOException {
+    void aRecreatedDeviceUsesTheLastEndpoints() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wanted, wanted(beta, List.of(SECOND), "10.100.5.0/26"));
         device.roam(alpha, ROAMED, START.plusSeconds(1));
@@ -176,7 +176,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aSessionThatARelayDoesNotKnowBeginsAnew() throws IOException {
+    void switchingToARelayStartsANewSession() throws IOException {
         Endpoint relay = Endpoint.of(FIRST.address(), 51822);
         Wanted wanted = wanted(alpha, List.of(relay), "10.100.4.0/26");
         settle(START, wanted(alpha, List.of(FIRST), "10.100.4.0/26"));
@@ -189,7 +189,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aDeviceThatWouldLearnTheFormerEndpointAgainGetsANewSession() throws IOException {
+    void aDeviceThatWouldRoamBackGetsANewSession() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wanted);
         device.roam(alpha, ROAMED, START);
@@ -209,7 +209,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aQuietEndpointIsReplacedByTheNextCandidateAfterItsTime() throws IOException {
+    void triesTheNextCandidateAfterATimeout() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wanted);
         device.send(alpha);
@@ -244,7 +244,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void aRoamedEndpointThatWentQuietGetsItsTimeToo() throws IOException {
+    void aSilentRoamedEndpointGetsAFullTrial() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         settle(START, wanted);
         device.roam(alpha, ROAMED, START);
@@ -271,7 +271,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void newlyAnnouncedEndpointsAreTriedAtOnceWhereTheOldOneIsQuiet() throws IOException {
+    void triesNewEndpointsAtOnceIfTheOldOneIsSilent() throws IOException {
         settle(START, wanted(alpha, List.of(FIRST), "10.100.4.0/26"));
         Wanted moved = wanted(alpha, List.of(SECOND), "10.100.4.0/26");
         assertEquals(SECOND, only(settle(START.plusSeconds(1), moved)).endpoint());
@@ -286,7 +286,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void oneCandidateIsNotSetAgainAndAgain() throws IOException {
+    void aSingleCandidateIsSetOnce() throws IOException {
         Wanted wanted = wanted(alpha, List.of(FIRST), "10.100.4.0/26");
         settle(START, wanted);
         for (int seconds = 1; seconds < 200; seconds += 5) {
@@ -319,7 +319,7 @@ class TunnelPeersTest {
     }
 
     @Test
-    void anotherPresharedKeyIsSetAndNothingElse() throws IOException {
+    void changesOnlyThePresharedKey() throws IOException {
         settle(START, wanted(alpha, List.of(FIRST), "10.100.4.0/26"));
         byte[] other = new byte[32];
         Arrays.fill(other, (byte) 9);

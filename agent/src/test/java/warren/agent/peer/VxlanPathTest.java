@@ -69,7 +69,7 @@ class VxlanPathTest {
     }
 
     @Test
-    void bothTrustTheSubnetAndWireGuardHasFoundThePeerThere() {
+    void usesVxlanWithMutualTrustAndAVerifiedAddress() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
         assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER), "nothing was heard yet");
         hear(peer, "10.0.0.2");
@@ -94,9 +94,9 @@ class VxlanPathTest {
         assertEquals(IpAddress.parse("10.0.0.2"), map(peer).vxlanSender(peer.record()));
     }
 
-    /// The address that it announces here may be somebody else's on this node's subnet.
+    /// The address that it announces here may belong to another host on this node's subnet.
     @Test
-    void aPeerOfAnotherSiteWithTheSameNumbersNeitherSendsNorGetsAnythingInClear() {
+    void noVxlanWithAnotherSiteOnTheSameSubnet() {
         for (String heard : List.of("192.0.2.2", "198.51.100.7")) {
             Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "192.0.2.2", "10.0.0.2");
             hear(peer, heard);
@@ -106,7 +106,7 @@ class VxlanPathTest {
     }
 
     @Test
-    void anAgentThatStartsGoesOnWhereTheKernelSends() {
+    void aRestartedAgentKeepsTheKernelsVxlanPeers() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
         local = local.withVxlan(local.trusted(), Map.of(peer.id(), IpAddress.parse("10.0.0.2")));
         assertEquals("10.0.0.2", remote(peer));
@@ -115,7 +115,7 @@ class VxlanPathTest {
     }
 
     @Test
-    void trustOfOneSideOrOfUnlikeSubnetsIsNone() {
+    void oneSidedOrMismatchedTrustDoesNotCount() {
         for (List<IpPrefix> theirs : List.of(subnets(), subnets("10.0.0.0/16"))) {
             Member peer = peer(MemberState.ALIVE, theirs, "10.0.0.2");
             hear(peer, "10.0.0.2");
@@ -125,7 +125,7 @@ class VxlanPathTest {
     }
 
     @Test
-    void whereOthersSeeThisNodeIsAnnouncedToo() {
+    void announcesTheObservedEndpointToo() {
         Endpoint seen = Endpoint.of(IpAddress.parse("198.51.100.7"), 40_112);
         LocalNat nat = new LocalNat(seen, false, true);
         List<IpPrefix> overlay = subnets("10.100.0.0/16");
@@ -141,14 +141,14 @@ class VxlanPathTest {
     }
 
     @Test
-    void whoDoesNotAnswerIsSentNothingInClear() {
+    void noVxlanToASilentPeer() {
         Member peer = peer(MemberState.DEAD, subnets("10.0.0.0/24"), "10.0.0.2");
         hear(peer, "10.0.0.2");
         assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));
     }
 
     @Test
-    void aSubnetIsThisNodesWhereAllItsAddressesThereAreAnnounced() {
+    void aSubnetCountsOnlyIfAllItsAddressesAreAnnounced() {
         List<IpPrefix> trusted = subnets("10.0.0.0/24", "10.1.0.0/24");
         assertEquals(subnets("10.0.0.0/24"), own(trusted, "10.0.0.1", "192.0.2.1"));
         assertEquals(subnets(), own(trusted, "192.0.2.1"));

@@ -90,7 +90,7 @@ class TunnelStepTest {
     }
 
     @Test
-    void anInterfaceThatIsNotOursIsLeftAloneAndNamed() {
+    void reportsAndKeepsAForeignInterface() {
         kernel.addLink("wg0", "wireguard", 1420, null);
         IOException e = assertThrows(IOException.class, () -> step.ensure(kernel.snapshot()));
         assertTrue(
@@ -108,7 +108,7 @@ class TunnelStepTest {
     }
 
     @Test
-    void aDeviceWithOurKeyIsOursThoughTheMarkIsMissing() throws IOException {
+    void adoptsAnUnmarkedDeviceWithOurKey() throws IOException {
         kernel.addLink("wg0", "tun", 1420, null);
         runDevice(key(1));
         step.ensure(kernel.snapshot());
@@ -117,7 +117,7 @@ class TunnelStepTest {
     }
 
     @Test
-    void aFormerTunnelOfAnotherNameGoesAndNothingElse() throws IOException {
+    void removesOnlyTheFormerTunnel() throws IOException {
         kernel.addLink("wg0", "tun", 1420, Kernel.ALIAS);
         kernel.addLink("other0", "tun", 1420, Kernel.ALIAS);
         kernel.addLink("wrc1", "veth", 1420, Kernel.ALIAS);
@@ -130,7 +130,7 @@ class TunnelStepTest {
     }
 
     @Test
-    void aMemberThatAnnouncesAnothersKeyTakesNothingFromIt() {
+    void anImpostorCannotTakeAKey() {
         Member owner = member(key(7));
         for (int i = 0; i < 8; i++) {
             Member impostor = member(key(7));
@@ -145,7 +145,7 @@ class TunnelStepTest {
 
     /// The impostor comes first wherever order decides anything.
     @Test
-    void aHandshakeShowsWhoseADisputedKeyIsForGood() throws IOException {
+    void aHandshakeSettlesADisputePermanently() throws IOException {
         Member owner = member(key(7));
         Member impostor = member(key(7));
         tunnel.ensure();
@@ -167,7 +167,7 @@ class TunnelStepTest {
         String problem = owners.problems().getFirst().line();
         assertTrue(problem.endsWith("`warren evict " + impostor.id() + "`"), problem);
 
-        tunnel.remove(); // the machine starts anew
+        tunnel.remove(); // the machine reboots
         tunnel.ensure();
         restart();
         assertTrue(pass(0, impostor, owner).contains(IpPrefix.of(owner.address())));
@@ -175,7 +175,7 @@ class TunnelStepTest {
 
     /// Only what is disputed is saved, and this was not yet.
     @Test
-    void anImpostorThatComesWhileTheAgentIsAwayTakesNoIdlePeersKey() throws IOException {
+    void anIdlePeerKeepsItsKeyAcrossARestart() throws IOException {
         Member owner = member(key(7));
         tunnel.ensure();
         pass(0, owner);
@@ -191,14 +191,14 @@ class TunnelStepTest {
     }
 
     @Test
-    void theOwnersHandshakeProvesNothingForAnImpostorThatHasItsTurn() throws IOException {
+    void theOwnersHandshakeDoesNotVerifyAnImpostor() throws IOException {
         Member owner = member(key(7));
         Member impostor = member(key(7));
         tunnel.ensure();
         pass(0, owner);
         Endpoint from = Endpoint.of(IpAddress.parse("192.0.2.7"), 51820);
         tunnel.roam(new PublicKey(key(7)), from, Instant.now());
-        restart(); // nobody disputed the key so far: nothing was saved
+        restart(); // the key was never disputed, so nothing was saved
         pass(0, impostor, owner);
         pass(1, impostor, owner);
         assertTrue(step.isUndecided());
@@ -206,7 +206,7 @@ class TunnelStepTest {
     }
 
     @Test
-    void whoAnnouncesThisNodesKeyIsNoPeerAndIsNamed() throws IOException {
+    void rejectsAndReportsAMemberWithThisNodesKey() throws IOException {
         Member impostor = member(new X25519().publicKey(new PrivateKey(key(1))));
         assertEquals(List.of(), desiredPeers(impostor));
         String problem = owners.problems().getFirst().line();

@@ -81,7 +81,7 @@ public final class FakeTunnel implements Tunnel {
         this.kernel = kernel;
     }
 
-    /// Whether its device cannot be made from now on.
+    /// Whether its device fails to start from now on.
     public void setBroken(boolean broken) {
         this.broken = broken;
     }
@@ -195,7 +195,7 @@ public final class FakeTunnel implements Tunnel {
         }
     }
 
-    /// The peer that a packet to this address goes to; null where none is.
+    /// The peer that a packet to this address goes to; null if there is none.
     public @Nullable PublicKey route(IpAddress destination) {
         return found.computeIfAbsent(destination, this::search);
     }
@@ -224,7 +224,7 @@ public final class FakeTunnel implements Tunnel {
         return known == null ? null : known.lastHandshake;
     }
 
-    /// Whether a handshake with `other` can come about: each has the other as a peer, with the same
+    /// Whether a handshake with `other` can succeed: each has the other as a peer, with the same
     /// preshared key.
     public boolean agreesWith(FakeTunnel other) {
         Peer there = peers.get(other.publicKey);
@@ -277,7 +277,7 @@ public final class FakeTunnel implements Tunnel {
         }
     }
 
-    /// The peers in the words of `wg showconf`, sorted by key.
+    /// The peers in the format of `wg showconf`, sorted by key.
     public String render() {
         StringBuilder text = new StringBuilder();
         Map<String, Peer> sorted = new TreeMap<>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.tunnel;
 
-/// The fake keeps the contract, or what is tested against it says nothing.
+/// The fake must keep the contract, or tests that use it prove nothing.
 class FakeTunnelTest extends TunnelContract {
     private final FakeTunnel tunnel = new FakeTunnel();
 

@@ -54,7 +54,7 @@ class KernelTunnelTest extends TunnelContract {
         }
     }
 
-    /// More than one request takes, and more than one datagram of the answer holds.
+    /// More peers than fit one request, or one datagram of the response.
     @Test
     void aThousandPeersAreAppliedAndRead() throws IOException {
         tunnel.ensure();
@@ -87,7 +87,7 @@ class KernelTunnelTest extends TunnelContract {
     }
 
     @Test
-    void aTakenPortIsSaidAtOnce() throws IOException {
+    void reportsAPortConflictAtOnce() throws IOException {
         tunnel.ensure();
         KernelTunnel other = KernelTunnel.open("wagk1");
         other.ensure();
@@ -104,7 +104,7 @@ class KernelTunnelTest extends TunnelContract {
     }
 
     @Test
-    void aDeviceOfSomebodyElseIsNotRemoved() throws IOException {
+    void keepsAForeignDevice() throws IOException {
         try (Rtnetlink rtnetlink = Rtnetlink.open()) {
             Link link = rtnetlink.linkAdd(new NewLink.Wireguard(NAME, LinkSettings.NONE));
             tunnel.remove();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LauncherTest {
     @Test
-    void theCommandIsWhatCameBeforeTheWordAgent() throws IOException {
+    void usesTheCommandLineBeforeAgent() throws IOException {
         assertEquals(
                 List.of("/jdk/bin/java", "-cp", "x", "warren.cli.Main"),
                 Launcher.beforeAgent(
@@ -25,7 +25,7 @@ class LauncherTest {
     }
 
     @Test
-    void aProcessThatIsNoAgentSaysWhatToSet() {
+    void explainsAMissingLauncher() {
         IOException e =
                 assertThrows(IOException.class, () -> Launcher.beforeAgent(List.of("java", "X")));
         assertEquals(

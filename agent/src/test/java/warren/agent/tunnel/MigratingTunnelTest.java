@@ -20,7 +20,7 @@ import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// It is a tunnel like any other, and begins with what the one before it had.
+/// It keeps the tunnel contract, and starts with its predecessor's state.
 class MigratingTunnelTest extends TunnelContract {
     private static final PublicKey HEARD = new PublicKey(bytes(3));
     private static final PublicKey SILENT = new PublicKey(bytes(5));
@@ -36,7 +36,7 @@ class MigratingTunnelTest extends TunnelContract {
     }
 
     @Test
-    void keyPortAndPeersMoveAlong() throws IOException {
+    void migratesKeyPortAndPeers() throws IOException {
         former.ensure();
         former.apply(
                 DeviceConfig.unchanged()

@@ -51,7 +51,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void aDeviceThatDoesNotRunSaysSo() {
+    void aStoppedDeviceFails() {
         assertThrows(IOException.class, () -> tunnel().state());
         assertThrows(IOException.class, () -> tunnel().apply(DeviceConfig.unchanged()));
     }
@@ -65,7 +65,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void whatIsAppliedIsRead() throws IOException {
+    void readsBackAppliedChanges() throws IOException {
         start();
         PrivateKey key = new PrivateKey(bytes(9));
         tunnel().apply(
@@ -85,7 +85,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void aChangeLeavesAloneWhatItDoesNotName() throws IOException {
+    void aChangeKeepsAbsentFields() throws IOException {
         start();
         tunnel().apply(
                         DeviceConfig.unchanged()
@@ -98,7 +98,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void aPeerCanBeRemovedAndMadeAnewInOneChange() throws IOException {
+    void recreatesAPeerInOneChange() throws IOException {
         start();
         tunnel().apply(DeviceConfig.unchanged().withPeer(addition(alpha, BLOCK)));
         tunnel().apply(
@@ -111,7 +111,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void anAllowedIpBelongsToWhoeverGotItLast() throws IOException {
+    void anAllowedIpMovesToItsLatestPeer() throws IOException {
         start();
         tunnel().apply(
                         DeviceConfig.unchanged()
@@ -125,7 +125,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void singleAllowedIpsAreTakenAndGiven() throws IOException {
+    void addsAndRemovesSingleAllowedIps() throws IOException {
         start();
         tunnel().apply(DeviceConfig.unchanged().withPeer(addition(alpha, SINGLE)));
         PeerConfig change =
@@ -137,7 +137,7 @@ abstract class TunnelContract {
     }
 
     @Test
-    void aChangeOfAPeerThatIsGoneDoesNotMakeIt() throws IOException {
+    void anUpdateDoesNotCreateAPeer() throws IOException {
         start();
         PeerConfig change = PeerConfig.of(alpha).updatingOnly().withPersistentKeepalive(5);
         tunnel().apply(DeviceConfig.unchanged().withPeer(change));

@@ -38,7 +38,7 @@ final class TunnelKeysTest {
     }
 
     @Test
-    void ofTwoSecretsWithOneNumberThePairUsesTheOneThatBothHold() {
+    void usesTheSharedOfTwoSecretsWithOneNumber() {
         keys.use(List.of(second, rival, first));
         assertEquals(
                 new TunnelKeys(self, rival).with(record(rival), false, 0),
@@ -46,7 +46,7 @@ final class TunnelKeysTest {
     }
 
     @Test
-    void aQuietPeerOfAnOlderSecretIsTriedWithTheNewestInTurns() {
+    void alternatesSecretsForASilentOutdatedPeer() {
         keys.use(List.of(second, first));
         var older = keys.with(record(first), true, 0);
         var newest = keys.with(record(first), true, TunnelKeys.TURN_NANOS);
@@ -56,7 +56,7 @@ final class TunnelKeysTest {
     }
 
     @Test
-    void aQuietPeerThatAnnouncesTheNewestIsNeverTriedWithAnOlder() {
+    void neverTriesAnOlderSecret() {
         keys.use(List.of(second, first));
         var newest = keys.with(record(second, first), false, 0);
         for (int turn = 0; turn < 6; turn++) {

@@ -62,10 +62,10 @@ class UserspaceTunnelTest extends TunnelContract {
         Files.setPosixFilePermissions(script(), PosixFilePermissions.fromString("rwx------"));
     }
 
-    /// As on a machine that is slow, or busy: it was killed after a while, and what was left of it
-    /// taken for somebody else's.
+    /// On a slow or busy machine the process must not be killed, nor its interface mistaken for
+    /// another program's.
     @Test
-    void aSlowStartIsWaitedForAndItsInterfaceIsOurs() throws IOException {
+    void waitsForASlowStart() throws IOException {
         List<String> slowly = isolated("sh", "-c", "sleep 2; exec \"$0\" \"$@\"");
         List<String> launcher = new ArrayList<>(slowly);
         launcher.add(script().toString());
@@ -119,7 +119,7 @@ class UserspaceTunnelTest extends TunnelContract {
     }
 
     @Test
-    void onlyAWorkingProcessOfAnotherBuildReplacesTheRunningOne() throws IOException {
+    void onlyAWorkingNewBuildReplacesTheProcess() throws IOException {
         UserspaceTunnel first = ofBuild("a", script().toString());
         try {
             first.ensure();
