@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,13 +23,16 @@ final class DropMonitor {
     private final Map<CounterPair, RecentLoss> losses = new EnumMap<>(CounterPair.class);
     private @Nullable NftRuleset rules;
     private int generation;
+    private int countingSince;
     private long sampledNanos;
 
     /// @param loadedAt the generation of nftables that holds these rules
-    synchronized void watch(NftRuleset loaded, int loadedAt) {
-        if (loadedAt != generation) {
+    /// @param since the generation at which the counters were reset
+    synchronized void watch(NftRuleset loaded, int loadedAt, int since) {
+        if (since != countingSince) {
             losses.clear();
         }
+        countingSince = since;
         rules = loaded;
         generation = loadedAt;
     }
@@ -64,8 +68,8 @@ final class DropMonitor {
         }
         // A kernel may have the counters without the set.
         try (Nftables nftables = Nftables.open()) {
-            sample(nftables, nowNanos);
-            if (losses.values().stream().anyMatch(RecentLoss::isLossy)) {
+            if (sample(nftables, nowNanos)
+                    && losses.values().stream().anyMatch(RecentLoss::isLossy)) {
                 var drops =
                         new DropFindings(
                                 loaded, new FirewallCommands(nftables.chains(), Iptables.legacy()));
@@ -77,17 +81,24 @@ final class DropMonitor {
         return List.copyOf(found);
     }
 
-    private void sample(Nftables nftables, long nowNanos) throws IOException {
+    /// Returns false if nftables has changed, so that the counters describe another firewall.
+    @CanIgnoreReturnValue
+    private boolean sample(Nftables nftables, long nowNanos) throws IOException {
         sampledNanos = nowNanos;
+        Map<CounterPair, RecentLoss.Sample> samples = new EnumMap<>(CounterPair.class);
         for (CounterPair pair : CounterPair.values()) {
-            var sample =
+            samples.put(
+                    pair,
                     new RecentLoss.Sample(
-                            pair.passed(nftables), pair.offered(nftables), pair.passed(nftables));
-            losses.computeIfAbsent(pair, _ -> new RecentLoss()).add(sample, nowNanos);
+                            pair.passed(nftables), pair.offered(nftables), pair.passed(nftables)));
         }
         if (nftables.generation() != generation) {
-            losses.clear(); // the counts are those of a firewall that has changed since
+            return false;
         }
+        samples.forEach(
+                (pair, sample) ->
+                        losses.computeIfAbsent(pair, _ -> new RecentLoss()).add(sample, nowNanos));
+        return true;
     }
 
     /// A missing table and missing kernel features are reported elsewhere.

@@ -41,7 +41,7 @@ public final class Netfilter implements PacketFilter {
         if (table.set(wanted)) {
             firewall.invalidate();
         }
-        monitor.watch(wanted, table.generation());
+        monitor.watch(wanted, table.generation(), table.countingSince());
         nodeRules = HostFirewall.nodeRules(wanted.nodes());
     }
 

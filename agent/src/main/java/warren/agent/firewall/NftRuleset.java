@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -120,6 +123,31 @@ public record NftRuleset(
             }
         }
         return script.text();
+    }
+
+    /// The script that turns the `loaded` table into this one; null unless containers were only
+    /// added or only removed, and no rule changes.
+    @Nullable String updateFrom(NftRuleset loaded) {
+        List<SourceFilter> added = new ArrayList<>(containers);
+        added.removeAll(new HashSet<>(loaded.containers));
+        List<SourceFilter> removed = new ArrayList<>(loaded.containers);
+        removed.removeAll(new HashSet<>(containers));
+        boolean sameRules =
+                containers.isEmpty() == loaded.containers.isEmpty()
+                        && loaded.equals(
+                                new NftRuleset(
+                                        tunnel,
+                                        overlay,
+                                        nodes,
+                                        loaded.containers,
+                                        borrowed,
+                                        ports,
+                                        vxlanSenders,
+                                        isolation,
+                                        served));
+        return sameRules && added.isEmpty() != removed.isEmpty()
+                ? SpoofingRules.change("add", added) + SpoofingRules.change("delete", removed)
+                : null;
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {

@@ -2,6 +2,7 @@
 package warren.agent.firewall;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -63,6 +64,14 @@ final class NftScript {
             throw new IllegalArgumentException("nft cannot match the interface name " + link);
         }
         return '"' + link + '"';
+    }
+
+    /// The command that changes a set of the loaded table; empty if there are no elements.
+    static String elements(String verb, String set, List<String> all) {
+        String command = "%s element inet %s %s { %s }\n";
+        return all.isEmpty()
+                ? ""
+                : command.formatted(verb, NftRuleset.TABLE, set, String.join(", ", all));
     }
 
     void counter(String name) {

@@ -15,8 +15,9 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Keeps the table `inet warren` loaded. It runs `nft` only when the rules change or another
-/// program changes anything in nftables; the reload also resets the [CounterPair]s. Confined to the
-/// reconcile loop, except for [#checkSupport], [#missing] and [#rejection].
+/// program changes anything in nftables; the reload also resets the [CounterPair]s. A change of
+/// containers only updates sets. Confined to the reconcile loop, except for [#checkSupport],
+/// [#missing] and [#rejection].
 final class NftTable implements AutoCloseable {
     private static final Logger LOG = System.getLogger(NftTable.class.getName());
 
@@ -43,6 +44,9 @@ final class NftTable implements AutoCloseable {
     private @Nullable LoadedRuleset loaded;
 
     private int generation;
+
+    /// The generation at which the table was last replaced or adopted.
+    private int countingSince;
 
     /// The rules of the last attempt to load; null if it failed or there was none.
     private @Nullable NftRuleset current;
@@ -71,7 +75,9 @@ final class NftTable implements AutoCloseable {
             if (changed && isDamaged()) {
                 LOG.log(Level.INFO, "another program changed the nftables ruleset; restoring it");
             }
-            load(wanted);
+            if (changed || !update(wanted)) {
+                load(wanted);
+            }
             rejection = null;
         } catch (IOException e) {
             current = null;
@@ -91,8 +97,25 @@ final class NftTable implements AutoCloseable {
         if (current == null || !missing.isEmpty()) { // a module may have been installed since
             missing = NftFeature.findMissing(nft);
         }
-        String script = wanted.text(missing);
-        int before = nftables().generation();
+        apply(wanted, wanted.text(missing), nftables().generation());
+        countingSince = generation;
+    }
+
+    /// Returns false if the whole table has to be loaded.
+    private boolean update(NftRuleset wanted) {
+        String script = current == null ? null : wanted.updateFrom(current);
+        try {
+            if (script != null) {
+                apply(wanted, script, generation);
+            }
+            return script != null;
+        } catch (IOException _) { // loading the table reports the reason
+            return false;
+        }
+    }
+
+    /// @param before the generation that the script builds on
+    private void apply(NftRuleset wanted, String script, int before) throws IOException {
         nft.load(script);
         current = wanted;
         // After a concurrent transaction the content is unknown, and the next call loads again.
@@ -114,6 +137,7 @@ final class NftTable implements AutoCloseable {
         }
         try {
             generation = nftables().generation();
+            countingSince = generation;
             loaded = expected.fingerprint().equals(fingerprint()) ? expected : null;
         } catch (IOException _) {
             loaded = null; // the caller reports why loading failed
@@ -134,6 +158,10 @@ final class NftTable implements AutoCloseable {
     /// The generation of nftables at which the table was last loaded or verified.
     int generation() {
         return generation;
+    }
+
+    int countingSince() {
+        return countingSince;
     }
 
     /// The optional features that the loaded rules omit because the kernel lacks them.

@@ -104,8 +104,8 @@ final class SpoofingRules {
             inside.addAll(links);
             script.set("wr_links", "typeof iifname", links.stream().map(NftScript::quote));
             script.add(Hook.PREROUTING, "iifname @wr_links goto wr_from_container");
-            script.set("wr_pins4", "type ifname . ipv4_addr", sources(rules, true));
-            script.set("wr_pins6", "type ifname . ipv6_addr", sources(rules, false));
+            script.set("wr_pins4", "type ifname . ipv4_addr", sources(rules.containers(), true));
+            script.set("wr_pins6", "type ifname . ipv6_addr", sources(rules.containers(), false));
             script.add("wr_from_container", FROM_CONTAINER);
         }
         ShortcutRules.addPrerouting(script);
@@ -122,10 +122,21 @@ final class SpoofingRules {
         script.add("wr_underlay", UNDERLAY);
     }
 
+    /// The commands that put containers into the sets, or take them out.
+    ///
+    /// @param verb `add` or `delete`
+    static String change(String verb, List<NftRuleset.SourceFilter> containers) {
+        List<String> links = containers.stream().map(it -> NftScript.quote(it.link())).toList();
+        return NftScript.elements(verb, "wr_links", links)
+                + NftScript.elements(verb, "wr_inside", links)
+                + NftScript.elements(verb, "wr_pins4", sources(containers, true).toList())
+                + NftScript.elements(verb, "wr_pins6", sources(containers, false).toList());
+    }
+
     /// The pairs of link and source address that containers may use.
-    private static Stream<String> sources(NftRuleset rules, boolean ipv4) {
+    private static Stream<String> sources(List<NftRuleset.SourceFilter> containers, boolean ipv4) {
         Stream.Builder<String> pairs = Stream.builder();
-        for (NftRuleset.SourceFilter container : rules.containers()) {
+        for (NftRuleset.SourceFilter container : containers) {
             for (IpAddress address : container.addresses()) {
                 if (address.isV4() == ipv4) {
                     pairs.add(NftScript.quote(container.link()) + " . " + address);

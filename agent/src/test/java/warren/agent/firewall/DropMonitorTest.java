@@ -64,7 +64,7 @@ class DropMonitorTest {
         Tool.run(script, "nft", "-f", "-");
         DropMonitor monitor = new DropMonitor();
         try (Nftables nftables = Nftables.open()) {
-            monitor.watch(Rulesets.FULL, nftables.generation());
+            monitor.watch(Rulesets.FULL, nftables.generation(), nftables.generation());
         }
         return monitor;
     }

@@ -202,4 +202,24 @@ class NftTableTest {
                             message);
                 });
     }
+
+    @Test
+    void aNewContainerOnlyUpdatesAnIntactTable() throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.FULL);
+                    int since = table.countingSince();
+                    table.set(Rulesets.withContainers(1));
+                    assertTrue(table.isIntact() && nft("list ruleset").contains("10.100.5.0"));
+                    assertEquals(since, table.countingSince());
+
+                    nft("add element inet warren wr_inside { intruder }");
+                    table.set(Rulesets.withContainers(2));
+                    assertFalse(nft("list ruleset").contains("intruder"));
+
+                    reject("element inet");
+                    table.set(Rulesets.FULL);
+                    assertFalse(nft("list ruleset").contains("10.100.5.0"), "falls back to a load");
+                });
+    }
 }

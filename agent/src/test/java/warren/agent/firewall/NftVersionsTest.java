@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,7 @@ import warren.lab.DebianNft;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
 
 /// Every variant of the ruleset, with the real `nft` of each Debian release.
@@ -120,5 +124,40 @@ class NftVersionsTest {
                 assertTrue(listed.contains("chain wr_source_nat"), other + "\n" + listed);
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anUpdateGivesTheSameElementsAsALoad(DebianNft version) throws IOException {
+        Nft nft = new Nft(version.program());
+        try (var here = NetworkNamespace.createUnnamed()) {
+            here.run(
+                    () -> {
+                        NftRuleset loaded = Rulesets.FULL;
+                        for (int count : new int[] {1, 40, 39, 0}) {
+                            NftRuleset next = Rulesets.withContainers(count);
+                            nft.load(loaded.text(Set.of()));
+                            nft.load(next.updateFrom(loaded));
+                            List<Set<ByteBuffer>> updated = elements();
+                            nft.load(next.text(Set.of()));
+                            assertEquals(elements(), updated, count + " containers");
+                            loaded = next;
+                        }
+                        return true;
+                    });
+        }
+    }
+
+    private static List<Set<ByteBuffer>> elements() throws IOException {
+        List<Set<ByteBuffer>> all = new ArrayList<>();
+        try (Nftables nftables = Nftables.open()) {
+            for (String set : List.of("wr_links", "wr_inside", "wr_pins4", "wr_pins6")) {
+                all.add(
+                        nftables.keys(NftRuleset.TABLE, set).stream()
+                                .map(ByteBuffer::wrap)
+                                .collect(Collectors.toSet()));
+            }
+        }
+        return all;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +60,29 @@ final class Rulesets {
                 used.contains(Use.VXLAN) ? senders : List.of(),
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
                 used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of());
+    }
+
+    /// [#FULL] with further containers.
+    static NftRuleset withContainers(int count) {
+        List<NftRuleset.SourceFilter> all = new ArrayList<>(FULL.containers());
+        for (int i = 0; i < count; i++) {
+            all.add(
+                    new NftRuleset.SourceFilter(
+                            "wr1" + i,
+                            List.of(
+                                    IpAddress.parse("10.100.5." + i),
+                                    IpAddress.parse("fd22::5:" + i))));
+        }
+        return new NftRuleset(
+                FULL.tunnel(),
+                FULL.overlay(),
+                FULL.nodes(),
+                all,
+                FULL.borrowed(),
+                FULL.ports(),
+                FULL.vxlanSenders(),
+                FULL.isolation(),
+                FULL.served());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
