@@ -148,7 +148,7 @@ final class PathFinder {
     }
 
     private IpAddress inside(Peer peer) {
-        return NodeAddress.of(Objects.requireNonNull(topology).cluster().id(), peer.id());
+        return NodeAddress.of(Objects.requireNonNull(topology).cluster(), peer.id());
     }
 
     /// Handles the reply to any probe, and returns whether to call [#run] now.

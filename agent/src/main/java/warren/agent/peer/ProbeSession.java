@@ -45,6 +45,7 @@ final class ProbeSession {
 
     private AtomicBoolean testReply = new AtomicBoolean();
 
+    private int reportedMtu;
     private long windowNanos;
     private long windowBytes;
     private long busyUntilNanos;
@@ -115,6 +116,13 @@ final class ProbeSession {
     /// Returns the MTU of the path, or 0 if it is not known yet.
     int mtu() {
         return search.mtu();
+    }
+
+    /// Whether [#mtu] has changed since the last call.
+    boolean takeMtuChange() {
+        int before = reportedMtu;
+        reportedMtu = mtu();
+        return reportedMtu != before;
     }
 
     long dueNanos() {

@@ -144,7 +144,7 @@ final class Prober implements PathFinder.Outbox {
 
     /// Sends the MTU probes that are due, and returns when to call again.
     ///
-    /// @param onChange called if a peer's MTU differs from its summary
+    /// @param onChange called if a peer's MTU has changed
     long measure(Collection<Peer> peers, Runnable onChange, long nowNanos) {
         long count =
                 peers.stream()
@@ -168,7 +168,7 @@ final class Prober implements PathFinder.Outbox {
             rounds += requests.isEmpty() ? 0 : 1;
             requests.forEach(it -> socket().send(session.endpoint(), it.seal(session.key())));
             int mtu = session.mtu();
-            boolean changed = mtu != peer.summary().mtu();
+            boolean changed = session.takeMtuChange();
             IpAddress to = session.endpoint().address();
             if (!to.isV4() && mtu > 0 && mtu < WIDE_MTU && (changed || !requests.isEmpty())) {
                 socket().fragment(to, mtu);

@@ -7,7 +7,7 @@ import java.util.Map;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
-import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
@@ -19,10 +19,12 @@ import warren.net.IpPrefix;
 
 /// What path discovery knows of this node and the others. Immutable.
 ///
+/// @param overlay the prefixes inside the tunnel
 /// @param relays those in this node's record
 /// @param trusted the trusted subnets that this node is on
 record Topology(
-        ClusterDescriptor cluster,
+        ClusterId cluster,
+        List<IpPrefix> overlay,
         NodeId self,
         List<NodeId> relays,
         List<IpPrefix> trusted,
@@ -35,7 +37,8 @@ record Topology(
             EndpointNames names,
             Map<NodeId, IpAddress> observed,
             long nowNanos) {
-        Candidates candidates = new Candidates(names, underlay, NodeAddress.inside(map.cluster()));
+        List<IpPrefix> overlay = NodeAddress.inside(map.cluster());
+        Candidates candidates = new Candidates(names, underlay, overlay);
         List<IpPrefix> trusted = map.local().trusted();
         List<PeerEndpoints> members = new ArrayList<>();
         for (Member member : map.tunnelPeers()) {
@@ -51,10 +54,16 @@ record Topology(
         }
         NodeRecord own = map.own();
         return new Topology(
-                map.cluster(), own.id(), own.content().relays(), trusted, underlay, members);
+                map.cluster().id(),
+                overlay,
+                own.id(),
+                own.content().relays(),
+                trusted,
+                underlay,
+                members);
     }
 
     boolean isInTunnel(IpAddress address) {
-        return NodeAddress.inside(cluster).stream().anyMatch(it -> it.contains(address));
+        return overlay.stream().anyMatch(it -> it.contains(address));
     }
 }

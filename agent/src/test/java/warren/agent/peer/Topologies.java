@@ -25,12 +25,25 @@ final class Topologies {
         List<AssignedAddress> addresses = List.of(AssignedAddress.bare(1, own, 32));
         Snapshot snapshot = new Snapshot(List.of(), addresses, List.of(), List.of(), List.of());
         return new Topology(
-                TestNodes.DESCRIPTOR, self, relays, List.of(), new HostNetwork(snapshot), members);
+                TestNodes.CLUSTER,
+                NodeAddress.inside(TestNodes.DESCRIPTOR),
+                self,
+                relays,
+                List.of(),
+                new HostNetwork(snapshot),
+                members);
     }
 
     static Topology of(NodeId self, MemoryHost host, List<PeerEndpoints> members) {
         HostNetwork underlay = new HostNetwork(host.kernel().snapshot());
-        return new Topology(TestNodes.DESCRIPTOR, self, List.of(), List.of(), underlay, members);
+        return new Topology(
+                TestNodes.CLUSTER,
+                NodeAddress.inside(TestNodes.DESCRIPTOR),
+                self,
+                List.of(),
+                List.of(),
+                underlay,
+                members);
     }
 
     static PeerEndpoints member(NodeId id, List<Endpoint> direct, List<NodeId> relays) {
