@@ -63,7 +63,7 @@ final class ArchitectureTest {
             agent.dns may use problem kernel firewall container
             agent.host may use dns process kernel firewall container tunnel
             agent.member may use problem store host
-            agent.invitation may use api host store member
+            agent.invitation may use problem api host store member
             agent.map may use kernel container member
             agent.peer may use problem host kernel firewall tunnel map
             agent.names may use problem config dns host kernel container member map

@@ -13,9 +13,8 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import warren.agent.problem.Refusal;
 import warren.control.CniSetup;
-import warren.control.Problem;
-import warren.control.RefusedException;
 
 /// Installs the files that container runtimes look for: a network configuration, and the plugins
 /// that it names. Netavark needs only the plugin.
@@ -49,16 +48,14 @@ final class CniInstallation {
     /// @param launcher the plugin's executable, see `packaging/cni`
     CniSetup install(Path launcher) throws IOException {
         if (!Files.isExecutable(launcher)) {
-            throw new RefusedException(
-                    new Problem("there is no CNI plugin at " + launcher, "install Warren again"));
+            throw Refusal.of("there is no CNI plugin at " + launcher, "install Warren again");
         }
         try {
             List<String> _ = PluginVersions.of(launcher);
         } catch (IOException e) {
-            throw new RefusedException(
-                    new Problem(
-                            "the CNI plugin, a Perl script, does not start: " + e.getMessage(),
-                            "install /usr/bin/perl; on Fedora and RHEL: dnf install perl-interpreter"));
+            throw Refusal.of(
+                    "the CNI plugin, a Perl script, does not start: " + e.getMessage(),
+                    "install /usr/bin/perl; on Fedora and RHEL: dnf install perl-interpreter");
         }
         directories.link(launcher);
         Path netavark = root.resolve(NETAVARK);

@@ -13,10 +13,10 @@ import tools.jackson.databind.node.ObjectNode;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Attachments;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
@@ -51,10 +51,9 @@ public final class CniNetwork {
     void requireUnused() throws IOException {
         long count = attachments.linked().stream().filter(key -> key.startsWith(KEY)).count();
         if (count > 0) {
-            throw new RefusedException(
-                    new Problem(
-                            "containers are still attached through CNI: " + count,
-                            "stop them first; `warren status` lists them"));
+            throw Refusal.of(
+                    "containers are still attached through CNI: " + count,
+                    "stop them first; `warren status` lists them");
         }
     }
 

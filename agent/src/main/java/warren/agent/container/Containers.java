@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
@@ -30,7 +31,6 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.store.PendingPeer;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
@@ -195,10 +195,9 @@ public final class Containers {
             long nowNanos)
             throws IOException {
         if (!Container.isName(name)) {
-            throw new RefusedException(
-                    new Problem(
-                            "invalid container name: " + name,
-                            "use letters, digits and _./:-, at most 255"));
+            throw Refusal.of(
+                    "invalid container name: " + name,
+                    "use letters, digits and _./:-, at most 255");
         }
         NamespaceId namespace = attacher.identify(netns);
         if (attached.containsKey(name) && !isAttached(name)) {
@@ -308,7 +307,7 @@ public final class Containers {
     public Container handOver(String name, Path netns, int mtu) throws IOException {
         IpAddress address = plan.allocations().get(name);
         if (address == null) {
-            throw new RefusedException(new Problem("no address is reserved for " + name, null));
+            throw Refusal.of("no address is reserved for " + name, null);
         }
         Container present = attached.get(name);
         return present != null ? present : add(Container.waiting(name, netns, address), mtu);
@@ -346,9 +345,7 @@ public final class Containers {
     }
 
     private static RefusedException attachedOtherwise(Container present, String how) {
-        return new RefusedException(
-                new Problem(
-                        "container " + present.name() + " is attached " + how, "detach it first"));
+        return Refusal.of("container " + present.name() + " is attached " + how, "detach it first");
     }
 
     /// Attaches a container with its reserved address. If that fails, the address is freed. Refuses

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
-import warren.control.Problem;
-import warren.control.RefusedException;
+import warren.agent.problem.Refusal;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
@@ -58,14 +57,13 @@ public final class VethAttacher implements Attacher {
         try (NetworkNamespace namespace = NetworkNamespace.open(netns);
                 NetworkNamespace own = NetworkNamespace.current()) {
             if (namespace.id().equals(own.id())) {
-                throw new RefusedException(
-                        new Problem(
-                                netns + " is the node's own network namespace",
-                                "specify the container's namespace"));
+                throw Refusal.of(
+                        netns + " is the node's own network namespace",
+                        "specify the container's namespace");
             }
             return namespace.id();
         } catch (NamespaceException e) {
-            throw new RefusedException(new Problem(String.valueOf(e.getMessage()), null));
+            throw Refusal.of(String.valueOf(e.getMessage()), null);
         }
     }
 
@@ -107,11 +105,10 @@ public final class VethAttacher implements Attacher {
 
     private static void requireFreeName(Rtnetlink inside, Container container) throws IOException {
         if (inside.link(container.interfaceName()) != null) {
-            throw new RefusedException(
-                    new Problem(
-                            "container %s already has an interface %s"
-                                    .formatted(container.title(), container.interfaceName()),
-                            "choose another name with --ifname"));
+            throw Refusal.of(
+                    "container %s already has an interface %s"
+                            .formatted(container.title(), container.interfaceName()),
+                    "choose another name with --ifname");
         }
     }
 

@@ -13,6 +13,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.control.Explanation;
@@ -22,8 +23,6 @@ import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PingReport;
-import warren.control.Problem;
-import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
@@ -128,7 +127,7 @@ public final class Diagnostics implements AutoCloseable {
     public PingReport ping(String wanted) throws IOException {
         Target target = targets.resolve(wanted);
         if (target.node() == null) {
-            throw new RefusedException(new Problem("that is on the local node", null));
+            throw Refusal.of("that is on the local node", null);
         }
         return ping.ping(target.node(), target.address());
     }

@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 
@@ -44,7 +44,7 @@ public final class NodeLookup {
     }
 
     private static RefusedException unknown(String wanted) {
-        return new RefusedException(new Problem("no node named " + wanted, "see `warren peers`"));
+        return Refusal.of("no node named " + wanted, "see `warren peers`");
     }
 
     public static boolean isLocal(
@@ -64,10 +64,9 @@ public final class NodeLookup {
         List<Member> found = listed.isEmpty() ? all : listed;
         boolean own = isLocal(wanted, view, same);
         if (own && found.isEmpty()) {
-            throw new RefusedException(
-                    new Problem(
-                            "that is the local node",
-                            "leave with `warren leave`, or evict it from another node"));
+            throw Refusal.of(
+                    "that is the local node",
+                    "leave with `warren leave`, or evict it from another node");
         }
         if (found.isEmpty()) {
             return null;
@@ -88,10 +87,9 @@ public final class NodeLookup {
             String state = member.state().name().toLowerCase(Locale.ROOT);
             ids.add(member.id() + " (" + state + ")");
         }
-        return new RefusedException(
-                new Problem(
-                        ids.size() + " nodes are called " + wanted + ": " + String.join(", ", ids),
-                        "specify one by its ID"));
+        return Refusal.of(
+                ids.size() + " nodes are called " + wanted + ": " + String.join(", ", ids),
+                "specify one by its ID");
     }
 
     private static boolean is(Member member, String wanted, BiPredicate<String, String> same) {

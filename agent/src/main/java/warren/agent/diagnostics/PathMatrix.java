@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -17,8 +18,6 @@ import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.Message;
-import warren.control.Problem;
-import warren.control.RefusedException;
 
 /// Collects rows of the connectivity matrix on demand. Nodes report what they already know, and
 /// probe nothing. Thread-safe.
@@ -32,10 +31,9 @@ record PathMatrix(
 
     List<MatrixRow> collect(MatrixRequest request) throws IOException {
         if (Math.max(request.rows().size(), request.columns().size()) > MatrixRequest.MAX_NODES) {
-            throw new RefusedException(
-                    new Problem(
-                            "a matrix has at most " + MatrixRequest.MAX_NODES + " rows and columns",
-                            "request it in parts"));
+            throw Refusal.of(
+                    "a matrix has at most " + MatrixRequest.MAX_NODES + " rows and columns",
+                    "request it in parts");
         }
         List<Member> members =
                 map.get().peers().stream()

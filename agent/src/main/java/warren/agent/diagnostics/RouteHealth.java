@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
-import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.RouteChecks;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.NodeAddress;
 import warren.control.Finding;
 
 /// Keeps the result of [RouteChecks] until the kernel reports a change, because they read several
@@ -48,7 +48,7 @@ public final class RouteHealth {
     private List<Finding> check() {
         try (Kernel kernel = host.openKernel()) {
             return RouteChecks.problems(
-                    kernel, PolicyRules.prefixes(cluster), overlapAllowed.getAsBoolean());
+                    kernel, NodeAddress.inside(cluster), overlapAllowed.getAsBoolean());
         } catch (IOException e) {
             outdated.set(true);
             return List.of(

@@ -10,12 +10,12 @@ import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
@@ -77,10 +77,9 @@ record TargetResolver(
         }
         if (found.size() > 1) {
             String addresses = String.join(", ", found.stream().map(IpAddress::toString).toList());
-            throw new RefusedException(
-                    new Problem(
-                            found.size() + " containers are called " + wanted + ": " + addresses,
-                            "specify one by its address"));
+            throw Refusal.of(
+                    found.size() + " containers are called " + wanted + ": " + addresses,
+                    "specify one by its address");
         }
         return at(found.getFirst());
     }
@@ -120,11 +119,9 @@ record TargetResolver(
     }
 
     private static RefusedException notFound(String wanted) {
-        return new RefusedException(
-                new Problem(
-                        "no node or container named " + wanted,
-                        "run `warren peers` to list nodes, or specify a container by its"
-                                + " address"));
+        return Refusal.of(
+                "no node or container named " + wanted,
+                "run `warren peers` to list nodes, or specify a container by its" + " address");
     }
 
     private Target at(IpAddress address) throws RefusedException {
@@ -153,12 +150,11 @@ record TargetResolver(
         if (owner == null) {
             boolean inside =
                     NodeAddress.inside(now.cluster()).stream().anyMatch(it -> it.contains(address));
-            throw new RefusedException(
-                    new Problem(
-                            inside
-                                    ? "no node owns " + address + ", so no container has it"
-                                    : address + " is neither an overlay address nor a node address",
-                            "run `warren addresses` to list address owners"));
+            throw Refusal.of(
+                    inside
+                            ? "no node owns " + address + ", so no container has it"
+                            : address + " is neither an overlay address nor a node address",
+                    "run `warren addresses` to list address owners");
         }
         return now.member(owner);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
-import warren.control.Problem;
+import warren.agent.problem.Refusal;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
@@ -49,10 +49,9 @@ final class DockerClient implements DockerApi {
             return DEFAULT_SOCKET;
         }
         if (!dockerHost.startsWith(UNIX + "/")) {
-            throw new RefusedException(
-                    new Problem(
-                            "the agent's DOCKER_HOST is not a unix:///PATH address",
-                            "Warren needs the local daemon: set docker-socket and restart the agent"));
+            throw Refusal.of(
+                    "the agent's DOCKER_HOST is not a unix:///PATH address",
+                    "Warren needs the local daemon: set docker-socket and restart the agent");
         }
         return Path.of(dockerHost.substring(UNIX.length()));
     }
@@ -135,10 +134,9 @@ final class DockerClient implements DockerApi {
             return new UnixHttp(socket, TIMEOUT);
         } catch (IOException e) {
             RefusedException refused =
-                    new RefusedException(
-                            new Problem(
-                                    "cannot connect to Docker at " + socket,
-                                    "start Docker, or set docker-socket and restart the agent, which does not see your shell's DOCKER_HOST"));
+                    Refusal.of(
+                            "cannot connect to Docker at " + socket,
+                            "start Docker, or set docker-socket and restart the agent, which does not see your shell's DOCKER_HOST");
             refused.addSuppressed(e);
             throw refused;
         }

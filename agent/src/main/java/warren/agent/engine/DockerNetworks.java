@@ -10,9 +10,9 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.Finding;
-import warren.control.Problem;
 import warren.control.RefusedException;
 
 /// Creates and removes Warren's networks in Docker. Called under [DockerEngine]'s lock, while the
@@ -108,10 +108,9 @@ final class DockerNetworks {
             throw new IOException("cannot inspect the Docker network: " + response.message());
         }
         if (response.isSuccess() && !response.body().path("Driver").stringValue("").equals(NAME)) {
-            throw new RefusedException(
-                    new Problem(
-                            "another driver already has a Docker network named " + NAME,
-                            "remove it with: docker network rm " + NAME));
+            throw Refusal.of(
+                    "another driver already has a Docker network named " + NAME,
+                    "remove it with: docker network rm " + NAME);
         }
         return response;
     }
@@ -147,10 +146,9 @@ final class DockerNetworks {
     }
 
     private static RefusedException cannotRemove(String why) {
-        return new RefusedException(
-                new Problem(
-                        "cannot remove a Docker network: " + why,
-                        "stop the containers on it, or disconnect them"));
+        return Refusal.of(
+                "cannot remove a Docker network: " + why,
+                "stop the containers on it, or disconnect them");
     }
 
     private void remove(String network) throws IOException {

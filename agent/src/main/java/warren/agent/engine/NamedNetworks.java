@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine;
 
-import static warren.agent.engine.SubnetUsage.refusal;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +14,7 @@ import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.node.Capability;
@@ -69,7 +68,7 @@ public final class NamedNetworks implements NetworkApi {
             replica.define(name, usage.choose(request), request.internal());
         } else if (existing.internal() != request.internal()
                 || (requested != 0 && requested != existing.subnet())) {
-            throw refusal(
+            throw Refusal.of(
                     "network " + name + " exists with other options",
                     "it has --subnet "
                             + existing.prefix(overlay)
@@ -80,7 +79,8 @@ public final class NamedNetworks implements NetworkApi {
         NetworkReport.Network created = describe(find(name));
         String problem = created.problem();
         if (problem != null) {
-            throw refusal("network " + name + " is defined, but not usable on this node", problem);
+            throw Refusal.of(
+                    "network " + name + " is defined, but not usable on this node", problem);
         }
         return report(List.of(created));
     }
@@ -89,7 +89,7 @@ public final class NamedNetworks implements NetworkApi {
     private void refuseOtherCase(String name) throws RefusedException {
         for (Definition other : replica.table().definitions()) {
             if (other.name().equalsIgnoreCase(name)) {
-                throw refusal(
+                throw Refusal.of(
                         name + " differs only in case from network " + other.name(),
                         "choose another name");
             }
@@ -104,7 +104,7 @@ public final class NamedNetworks implements NetworkApi {
         List<String> users = usage.nodesWithContainers(network.subnet());
         // After a conflict, the containers on the subnet may belong to the other network.
         if (!users.isEmpty() && usage.table().conflict(network) == null) {
-            throw refusal(
+            throw Refusal.of(
                     "network " + name + " has containers on " + String.join(", ", users),
                     "stop or disconnect them; if a node is gone for good, run `warren forget NODE`");
         }
@@ -125,7 +125,7 @@ public final class NamedNetworks implements NetworkApi {
 
     private static String validName(NetworkRequest request) throws RefusedException {
         if (!NetworkEntry.isName(request.name())) {
-            throw refusal(
+            throw Refusal.of(
                     "the network name is invalid or reserved",
                     "use up to 63 letters and digits, with dots, dashes or underscores between them");
         }
@@ -136,7 +136,7 @@ public final class NamedNetworks implements NetworkApi {
         if (replica.table().get(name) instanceof Definition network) {
             return network;
         }
-        throw refusal("there is no network named " + name, "see `warren network list`");
+        throw Refusal.of("there is no network named " + name, "see `warren network list`");
     }
 
     /// Waits for the first sync after a start, so that decisions are not based on stale data.

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.member.MembersView;
+import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkTable;
@@ -17,7 +18,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.NetworkRequest;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
@@ -45,13 +45,13 @@ record SubnetUsage(
             return table.pick(request.name(), subnet -> user(subnet) == null && !isClaimed(subnet))
                     .orElseThrow(
                             () ->
-                                    refusal(
+                                    Refusal.of(
                                             "all isolated subnets are in use",
                                             "remove a network, or reuse the subnet of a removed one with --subnet"));
         }
         String user = user(requested);
         if (user != null) {
-            throw refusal(
+            throw Refusal.of(
                     request.subnet() + " is used by " + user, "omit --subnet to get a free one");
         }
         return requested;
@@ -62,7 +62,7 @@ record SubnetUsage(
         String subnet = request.subnet();
         int number = subnet == null ? 0 : overlay.isolatedNumber(subnet);
         if (overlay.separate() == null || (subnet != null && number == 0)) {
-            throw refusal("no such isolated subnet", overlay.networks());
+            throw Refusal.of("no such isolated subnet", overlay.networks());
         }
         return number;
     }
@@ -73,7 +73,7 @@ record SubnetUsage(
                 || (requested != 0 && requested != network.subnet())
                 || network.internal() != internal
                 || table.owner(network.subnet()) != null) {
-            throw refusal(
+            throw Refusal.of(
                     "Docker has a different network named " + network.name(),
                     "choose another name, or remove it with: docker network rm " + network.name());
         }
@@ -131,9 +131,5 @@ record SubnetUsage(
 
     private boolean contains(int subnet, IpAddress address) {
         return overlay.around(address).number() == subnet;
-    }
-
-    static RefusedException refusal(String message, String hint) {
-        return new RefusedException(new Problem(message, hint));
     }
 }

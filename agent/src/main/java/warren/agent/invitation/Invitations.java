@@ -14,6 +14,7 @@ import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
 import warren.agent.member.Rejoiner;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.Invitation;
@@ -29,7 +30,6 @@ import warren.cluster.secret.Eviction;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
 import warren.control.NewInvitation;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 
@@ -94,16 +94,16 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
     private List<HostPort> joinAddresses() throws RefusedException {
         String excluded = exclusion.get();
         if (excluded != null) {
-            throw refused("cannot invite: " + excluded, null);
+            throw Refusal.of("cannot invite: " + excluded, null);
         }
         if (!gossip.pendingPeers().isEmpty()) {
-            throw refused(
+            throw Refusal.of(
                     "cannot invite: " + Redemption.Denied.MIGRATING.message(),
                     "`warren status` lists them");
         }
         List<HostPort> addresses = Rejoiner.addresses(gossip.view().own());
         if (addresses.isEmpty()) {
-            throw refused(
+            throw Refusal.of(
                     "this node has no address that others could reach",
                     "run `warren invite` on another member");
         }
@@ -123,10 +123,10 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
         try {
             entry = table.find(InvitationId.parse(request.id()));
         } catch (IllegalArgumentException e) {
-            throw refused(String.valueOf(e.getMessage()), hint);
+            throw Refusal.of(String.valueOf(e.getMessage()), hint);
         }
         if (entry == null) {
-            throw refused("this node has no invitation " + request.id(), hint);
+            throw Refusal.of("this node has no invitation " + request.id(), hint);
         }
         IssuedInvitation revoked = entry.close(Redemption.Denied.REVOKED);
         table.replace(revoked);
@@ -181,11 +181,7 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
 
     private static void requireRange(String field, long value, long max) throws RefusedException {
         if (value < 1 || value > max) {
-            throw refused(field + " must be from 1 to " + max, null);
+            throw Refusal.of(field + " must be from 1 to " + max, null);
         }
-    }
-
-    private static RefusedException refused(String error, @Nullable String hint) {
-        return new RefusedException(new Problem(error, hint));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.Invitation;
@@ -56,8 +57,7 @@ public final class Redeemer {
         try {
             return Invitation.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    new Problem(String.valueOf(e.getMessage()), "copy the whole line again"));
+            throw Refusal.of(String.valueOf(e.getMessage()), "copy the whole line again");
         }
     }
 

@@ -5,8 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import warren.cluster.node.ClusterDescriptor;
-import warren.cluster.node.NodeAddress;
 import warren.linux.route.Family;
 import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
@@ -21,14 +19,6 @@ public final class PolicyRules {
     private static final int MAIN_PRIORITY = 32766;
 
     private PolicyRules() {}
-
-    /// The IPv4 and IPv6 overlay prefixes, and the prefix of the node addresses.
-    public static List<IpPrefix> prefixes(ClusterDescriptor cluster) {
-        return List.of(
-                cluster.network().prefix(),
-                NodeAddress.containers(cluster.id()),
-                NodeAddress.nodes(cluster.id()));
-    }
 
     /// Adds before it deletes, so that moving a rule loses no packet.
     ///

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinHandler;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.JoinResponder;
@@ -33,7 +34,6 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.Finding;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
@@ -114,20 +114,18 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     public JoinToken token(List<HostPort> fallbacks) throws RefusedException {
         String reason = exclusionReason.get();
         if (reason != null) {
-            throw new RefusedException(new Problem("no token: " + reason, null));
+            throw Refusal.of("no token: " + reason, null);
         }
         if (!gossip.pendingPeers().isEmpty()) {
-            throw new RefusedException(
-                    new Problem("no token: " + MIGRATING, "`warren status` lists them"));
+            throw Refusal.of("no token: " + MIGRATING, "`warren status` lists them");
         }
         Set<HostPort> seeds = new LinkedHashSet<>(Rejoiner.addresses(gossip.view().own()));
         gossip.view().alive().forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
         seeds.addAll(fallbacks);
         if (seeds.isEmpty()) {
-            throw new RefusedException(
-                    new Problem(
-                            "this node has no address that others could reach",
-                            "give it one, or run `warren endpoint --set HOST`"));
+            throw Refusal.of(
+                    "this node has no address that others could reach",
+                    "give it one, or run `warren endpoint --set HOST`");
         }
         return new JoinToken(
                 node.cluster().id(),

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
@@ -24,7 +25,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.Finding;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
@@ -80,7 +80,7 @@ public final class Rejoiner {
     public void requireMember() throws RefusedException {
         String reason = exclusionReason();
         if (reason != null) {
-            throw new RefusedException(new Problem(reason, null));
+            throw Refusal.of(reason, null);
         }
     }
 

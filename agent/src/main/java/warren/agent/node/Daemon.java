@@ -25,6 +25,7 @@ import warren.agent.metrics.Scrape;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -249,14 +250,13 @@ public final class Daemon implements AgentApi, AutoCloseable {
             JoinedNode present = joined;
             if (present != null) {
                 String cluster = present.membership().cluster();
-                throw new RefusedException(
-                        new Problem(
-                                "this machine is a node of cluster " + cluster + " already",
-                                "`warren status` shows it"));
+                throw Refusal.of(
+                        "this machine is a node of cluster " + cluster + " already",
+                        "`warren status` shows it");
             }
             Finding reason = startProblem;
             if (reason != null) {
-                throw new RefusedException(new Problem(reason.line(), null));
+                throw Refusal.of(reason.line(), null);
             }
             return make(creation);
         } finally {
@@ -316,13 +316,12 @@ public final class Daemon implements AgentApi, AutoCloseable {
         JoinedNode node = joined;
         Finding reason = startProblem != null ? startProblem : stateProblem;
         if (node == null && reason != null) {
-            throw new RefusedException(new Problem(reason.line(), null));
+            throw Refusal.of(reason.line(), null);
         }
         if (node == null) {
-            throw new RefusedException(
-                    new Problem(
-                            "this machine is not a node yet",
-                            "run `warren init` on the first node, `warren join -` on others"));
+            throw Refusal.of(
+                    "this machine is not a node yet",
+                    "run `warren init` on the first node, `warren join -` on others");
         }
         return node;
     }
@@ -338,8 +337,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Membership leave(LeaveRequest request) throws IOException {
         if (!requestLock.tryLock()) {
-            throw new RefusedException(
-                    new Problem("an init, join or leave is in progress", "wait for it"));
+            throw Refusal.of("an init, join or leave is in progress", "wait for it");
         }
         lock.lock();
         try {

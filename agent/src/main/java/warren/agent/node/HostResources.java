@@ -19,12 +19,11 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateProblems;
 import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
-import warren.control.Problem;
-import warren.control.RefusedException;
 import warren.linux.route.Link;
 
 /// The resources that a node uses on its machine: ports, links, rules and files. Checks that they
@@ -133,8 +132,7 @@ final class HostResources {
         } catch (SocketException e) {
             String error =
                     "cannot use UDP " + config.tunnelPort() + " for the tunnel: " + e.getMessage();
-            throw new RefusedException(
-                    new Problem(error, "choose another port in " + AgentConfig.FILE));
+            throw Refusal.of(error, "choose another port in " + AgentConfig.FILE);
         }
     }
 }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.peer.PublicAddresses;
+import warren.agent.problem.Refusal;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
 
@@ -24,8 +24,7 @@ final class JoinSeeds {
             HostPort first = HostPort.parse(UserText.value(via), listed.getFirst().port());
             return merge(List.of(first), listed);
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    new Problem("invalid --via: " + e.getMessage(), "write HOST[:PORT]"));
+            throw Refusal.of("invalid --via: " + e.getMessage(), "write HOST[:PORT]");
         }
     }
 

@@ -14,12 +14,11 @@ import warren.agent.container.Container;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
+import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.control.Finding;
 import warren.control.Membership;
-import warren.control.Problem;
-import warren.control.RefusedException;
 import warren.control.Status;
 
 /// A running node that belongs to a cluster: starts and stops its components, and leaves the
@@ -170,15 +169,14 @@ final class JoinedNode implements AutoCloseable {
     boolean leave(boolean force) throws IOException {
         List<Container> attached = components.containers();
         if (!attached.isEmpty() && !force) {
-            throw new RefusedException(
-                    new Problem(
-                            attached.size() + " container(s) still use this node",
-                            "stop them, or run `warren detach NAME` for those attached"
-                                    + " manually, or leave with --force"));
+            throw Refusal.of(
+                    attached.size() + " container(s) still use this node",
+                    "stop them, or run `warren detach NAME` for those attached"
+                            + " manually, or leave with --force");
         }
         Finding unsavable = attached.isEmpty() ? null : components.files.directory().repair();
         if (unsavable != null) { // or it would fail with only some of them detached
-            throw new RefusedException(new Problem(unsavable.line(), null));
+            throw Refusal.of(unsavable.line(), null);
         }
         components.docker.leave(force);
         components.cni.leave();

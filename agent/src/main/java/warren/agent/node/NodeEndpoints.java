@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.member.GossipLoop;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.store.SettingsFile;
 import warren.cluster.node.ClusterDescriptor;
@@ -15,7 +16,6 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.Endpoints;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
 import warren.net.IpPrefix;
@@ -39,10 +39,8 @@ record NodeEndpoints(
         List<IpPrefix> overlay = NodeAddress.inside(cluster);
         for (HostPort each : endpoints) {
             if (each.isLiteral() && overlay.stream().anyMatch(it -> it.contains(each.address()))) {
-                throw new RefusedException(
-                        new Problem(
-                                each.host() + " is inside the overlay network",
-                                "use an underlay address"));
+                throw Refusal.of(
+                        each.host() + " is inside the overlay network", "use an underlay address");
             }
         }
         reconciler.run(() -> save(endpoints));
@@ -54,9 +52,7 @@ record NodeEndpoints(
     private void save(List<HostPort> endpoints) throws IOException {
         int excess = RecordBudget.excess(gossip.wanted().withEndpoints(endpoints));
         if (excess > 0 && !endpoints.isEmpty()) {
-            throw new RefusedException(
-                    new Problem(
-                            RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY));
+            throw Refusal.of(RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY);
         }
         settings.save(settings.current().withEndpoints(endpoints));
     }
@@ -73,23 +69,20 @@ record NodeEndpoints(
                 refuseUnreachable(endpoint);
                 endpoints.add(endpoint);
             } catch (IllegalArgumentException e) {
-                throw new RefusedException(
-                        new Problem("not an endpoint: " + e.getMessage(), "write HOST[:PORT]"));
+                throw Refusal.of("not an endpoint: " + e.getMessage(), "write HOST[:PORT]");
             }
         }
         if (endpoints.size() > NodeContent.MAX_ENDPOINTS) {
-            throw new RefusedException(
-                    new Problem("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null));
+            throw Refusal.of("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null);
         }
         return endpoints;
     }
 
     private static void refuseUnreachable(HostPort endpoint) throws RefusedException {
         if (endpoint.isLiteral() && HostNetwork.isLocal(endpoint.address().toInetAddress())) {
-            throw new RefusedException(
-                    new Problem(
-                            "other machines cannot reach this node at " + endpoint.host(),
-                            "use an underlay address, or omit --endpoint"));
+            throw Refusal.of(
+                    "other machines cannot reach this node at " + endpoint.host(),
+                    "use an underlay address, or omit --endpoint");
         }
     }
 }

@@ -16,6 +16,7 @@ import warren.agent.kernel.RangeCheck;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LocalEndpoints;
 import warren.agent.member.JoinDialer;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
@@ -214,10 +215,9 @@ final class NodeMaker {
         try {
             return JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    new Problem(
-                            String.valueOf(e.getMessage()),
-                            "run `warren invite` or `warren token` on a member"));
+            throw Refusal.of(
+                    String.valueOf(e.getMessage()),
+                    "run `warren invite` or `warren token` on a member");
         }
     }
 
@@ -225,10 +225,9 @@ final class NodeMaker {
         try {
             return OverlayNetwork.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    new Problem(
-                            "not an overlay network: " + e.getMessage(),
-                            "write --network CIDR, as in 10.100.0.0/16"));
+            throw Refusal.of(
+                    "not an overlay network: " + e.getMessage(),
+                    "write --network CIDR, as in 10.100.0.0/16");
         }
     }
 
@@ -279,16 +278,14 @@ final class NodeMaker {
                             List.of(),
                             List.of(secretTag));
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    new Problem(String.valueOf(e.getMessage()), "choose it with --name"));
+            throw Refusal.of(String.valueOf(e.getMessage()), "choose it with --name");
         }
         List<IpPrefix> trusted = config.trusted().stream().limit(NodeContent.MAX_TRUSTED).toList();
         int excess = RecordBudget.excess(content.withTrusted(trusted));
         if (excess > 0) {
-            throw new RefusedException(
-                    new Problem(
-                            RecordBudget.overflow("this name and these endpoints", excess),
-                            "use fewer or shorter --endpoint names, or a shorter --name"));
+            throw Refusal.of(
+                    RecordBudget.overflow("this name and these endpoints", excess),
+                    "use fewer or shorter --endpoint names, or a shorter --name");
         }
         return content;
     }

@@ -12,6 +12,7 @@ import warren.agent.invitation.Redeemer;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.JoinDialer;
 import warren.agent.member.Rejoiner;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SettingsFile;
@@ -119,7 +120,7 @@ record RepeatedJoin(
     }
 
     private static RefusedException refused(String how, String hint) {
-        return new RefusedException(new Problem("this node has already joined " + how, hint));
+        return Refusal.of("this node has already joined " + how, hint);
     }
 
     /// Returns the member that answered; null if none did and that is no error.

@@ -22,13 +22,13 @@ import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.map.LiveMap;
+import warren.agent.problem.Refusal;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.Finding;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -141,7 +141,7 @@ public final class Attachments {
                 () -> {
                     AddressPlan.Allocation.Refused refused = containers.exhaustion(members());
                     if (refused != null) {
-                        throw new RefusedException(new Problem(refused.message(), refused.hint()));
+                        throw Refusal.of(refused.message(), refused.hint());
                     }
                 });
     }
@@ -240,7 +240,7 @@ public final class Attachments {
                     return address;
                 }
                 case AddressPlan.Allocation.Refused(String message, String hint) ->
-                        throw new RefusedException(new Problem(message, hint));
+                        throw Refusal.of(message, hint);
                 case AddressPlan.Allocation.Wait(long untilNanos) -> {
                     if (deadlineNanos - untilNanos < 0) {
                         throw new IOException("no address became free in time; try again");
@@ -263,27 +263,24 @@ public final class Attachments {
         } catch (IllegalArgumentException _) {
             // Reported below, together with addresses of the other family.
         }
-        throw new RefusedException(
-                new Problem("not an IPv4 address or network: " + text, "as in 10.100.0.2"));
+        throw Refusal.of("not an IPv4 address or network: " + text, "as in 10.100.0.2");
     }
 
     private static String interfaceName(@Nullable String wanted) throws RefusedException {
         String name = wanted == null ? Container.INTERFACE : wanted;
         if (!Container.isInterfaceName(name)) {
-            throw new RefusedException(
-                    new Problem(
-                            "invalid interface name: " + name,
-                            "use letters, digits and _.-, at most 15, as in eth1"));
+            throw Refusal.of(
+                    "invalid interface name: " + name,
+                    "use letters, digits and _.-, at most 15, as in eth1");
         }
         return name;
     }
 
     private static Path netns(String text) throws RefusedException {
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
-            throw new RefusedException(
-                    new Problem(
-                            "not the path of a network namespace: " + text,
-                            "give an absolute path such as /run/netns/NAME or /proc/PID/ns/net"));
+            throw Refusal.of(
+                    "not the path of a network namespace: " + text,
+                    "give an absolute path such as /run/netns/NAME or /proc/PID/ns/net");
         }
         return Path.of(text);
     }
@@ -301,8 +298,7 @@ public final class Attachments {
             reconciler.passNow();
         }
         if (map.get().mtu() == 0) {
-            throw new RefusedException(
-                    new Problem("the tunnel is not up yet" + reason(), "try again"));
+            throw Refusal.of("the tunnel is not up yet" + reason(), "try again");
         }
     }
 

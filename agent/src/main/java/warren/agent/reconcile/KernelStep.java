@@ -91,7 +91,7 @@ public final class KernelStep {
         }
         apply(
                 kernel,
-                PolicyRules.changes(PolicyRules.prefixes(map.cluster()), kernel.rules()),
+                PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()),
                 found);
         isolating = !FirewallStep.isolation(map).here().isEmpty();
         bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TrustedSubnet;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.problem.Refusal;
 import warren.agent.store.SettingsFile;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.RecordBudget;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.TrustRequest;
 import warren.net.IpPrefix;
@@ -44,21 +44,21 @@ public final class TrustedSubnets {
             throws IOException {
         IpPrefix subnet = parse(request.subnet());
         if (!request.remove() && host.ownAddresses().stream().noneMatch(subnet::contains)) {
-            throw refused(
+            throw Refusal.of(
                     "this machine has no address in " + subnet,
                     "name the LAN's own subnet, the same on all its nodes; `ip addr` shows it");
         }
         List<IpPrefix> saved = new ArrayList<>(settings.current().trusted());
         saved.remove(subnet);
         if (request.remove() && configured.contains(subnet)) {
-            throw refused(
+            throw Refusal.of(
                     subnet + " is trusted by " + AgentConfig.FILE,
                     "remove it there, and restart the agent");
         }
         if (!request.remove() && !configured.contains(subnet)) {
             saved.add(subnet);
             if (saved.size() + configured.size() > NodeContent.MAX_TRUSTED) {
-                throw refused(
+                throw Refusal.of(
                         "a node trusts at most " + NodeContent.MAX_TRUSTED + " subnets",
                         "remove one with `warren trust SUBNET --remove`");
             }
@@ -66,7 +66,7 @@ public final class TrustedSubnets {
                     recordExcess.applyAsInt(
                             Stream.concat(configured.stream(), saved.stream()).distinct().toList());
             if (excess > 0 && !settings.current().trusted().contains(subnet)) {
-                throw refused(
+                throw Refusal.of(
                         RecordBudget.overflow("trusting " + subnet, excess), RecordBudget.REMEDY);
             }
         }
@@ -77,19 +77,15 @@ public final class TrustedSubnets {
         try {
             IpPrefix subnet = TrustedSubnet.parse(text);
             if (subnet.overlaps(overlay)) {
-                throw refused(
+                throw Refusal.of(
                         subnet + " overlaps the overlay network " + overlay,
                         "specify the subnet of the LAN between the hosts");
             }
             return subnet;
         } catch (IllegalArgumentException e) {
-            throw refused(
+            throw Refusal.of(
                     "invalid trusted subnet: " + e.getMessage(),
                     "specify the LAN's subnet, such as 10.0.0.0/24");
         }
-    }
-
-    private static RefusedException refused(String error, String hint) {
-        return new RefusedException(new Problem(error, hint));
     }
 }
