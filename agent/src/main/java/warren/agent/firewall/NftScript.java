@@ -68,10 +68,10 @@ final class NftScript {
 
     /// The command that changes a set of the loaded table; empty if there are no elements.
     static String elements(String verb, String set, List<String> all) {
-        String command = "%s element inet %s %s { %s }\n";
+        String list = String.join(", ", all);
         return all.isEmpty()
                 ? ""
-                : command.formatted(verb, NftRuleset.TABLE, set, String.join(", ", all));
+                : "%s element inet %s %s { %s }\n".formatted(verb, NftRuleset.TABLE, set, list);
     }
 
     void counter(String name) {
