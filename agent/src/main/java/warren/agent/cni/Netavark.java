@@ -14,15 +14,9 @@ import warren.control.text.UserText;
 
 /// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
 /// Podman's netavark by translating each subcommand into the equivalent CNI call.
-final class Netavark {
+record Netavark(Function<CniCall, CniResponse> cni) {
     /// The network option that holds an isolated subnet. Podman stores it and passes it back.
     private static final String SUBNET = "subnet";
-
-    private final Function<CniCall, CniResponse> cni;
-
-    Netavark(Function<CniCall, CniResponse> cni) {
-        this.cni = cni;
-    }
 
     /// @param call with a subcommand as its `CNI_COMMAND`
     CniResponse answer(CniCall call) {

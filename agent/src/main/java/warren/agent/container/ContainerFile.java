@@ -21,12 +21,7 @@ import warren.net.IpAddress;
 
 /// `containers.json`: the attached containers, so that a restarted agent can adopt them. Confined
 /// to the reconcile loop.
-public final class ContainerFile {
-    private final StateDirectory directory;
-
-    public ContainerFile(StateDirectory directory) {
-        this.directory = directory;
-    }
+public record ContainerFile(StateDirectory directory) {
 
     public List<Container> load() throws IOException {
         byte[] file = directory.read(NodeFiles.CONTAINERS);

@@ -21,10 +21,6 @@ final class AsyncResult<T> {
         done = true;
     }
 
-    private boolean isDone() {
-        return done;
-    }
-
     /// Null until there is a result.
     @Nullable T value() {
         return value;
@@ -36,16 +32,12 @@ final class AsyncResult<T> {
         return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
+    private boolean isDone() {
+        return done;
+    }
+
     /// Waits until all are done, or the timeout expires.
     static void await(Host host, List<? extends AsyncResult<?>> all, Duration timeout) {
-        long startNanos = host.nanoTime();
-        try {
-            while (!all.stream().allMatch(AsyncResult::isDone)
-                    && host.nanoTime() - startNanos < timeout.toNanos()) {
-                host.sleep(POLL_NANOS);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        host.await(() -> all.stream().allMatch(AsyncResult::isDone), POLL_NANOS, timeout.toNanos());
     }
 }

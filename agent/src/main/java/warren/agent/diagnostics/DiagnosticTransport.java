@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -47,7 +49,6 @@ final class DiagnosticTransport implements AutoCloseable {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Handles requests. Called on any thread; may block.
     interface Handler {
@@ -91,27 +92,19 @@ final class DiagnosticTransport implements AutoCloseable {
     byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
         RequestId id = new RequestId(member, numbers.getAndIncrement());
         byte[] datagram = datagram(REQUEST, id.number, request);
-        long startNanos = host.nanoTime();
-        long nextNanos = startNanos;
+        long deadlineNanos = host.nanoTime() + timeout.toNanos();
         responses.put(id, new byte[0]);
-        try {
-            while (host.nanoTime() - startNanos < timeout.toNanos()) {
-                if (host.nanoTime() - nextNanos >= 0) {
-                    socket.send(member, datagram);
-                    nextNanos += REPEAT_NANOS;
-                }
-                host.sleep(POLL_NANOS);
-                byte[] response = responses.get(id);
-                if (response != null && response.length > 0) {
-                    return response;
-                }
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } finally {
-            responses.remove(id);
+        BooleanSupplier answered = () -> Objects.requireNonNull(responses.get(id)).length > 0;
+        long leftNanos = timeout.toNanos();
+        while (leftNanos > 0
+                && !answered.getAsBoolean()
+                && !Thread.currentThread().isInterrupted()) {
+            socket.send(member, datagram);
+            host.await(answered, POLL_NANOS, Math.min(leftNanos, REPEAT_NANOS));
+            leftNanos = deadlineNanos - host.nanoTime();
         }
-        return null;
+        byte[] response = responses.remove(id);
+        return response == null || response.length == 0 ? null : response;
     }
 
     private static byte[] datagram(byte kind, long number, byte[] content) {
@@ -162,7 +155,7 @@ final class DiagnosticTransport implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        loop.stop(TIMEOUT);
+        loop.stop(Loop.TIMEOUT);
         socket.close();
     }
 }

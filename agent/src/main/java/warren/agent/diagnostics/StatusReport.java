@@ -26,8 +26,10 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Epochs;
 import warren.control.ContainerStatus;
 import warren.control.KeyStatus;
+import warren.control.LaggingNode;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
@@ -126,6 +128,19 @@ public record StatusReport(
                         .toList();
         return new SecretStatus(keyring.newest().number(), aliveCount, waiting, evicted)
                 .withSchedule(secretRotator.status());
+    }
+
+    /// The members that lack the newest secret, and how close they are to a lockout.
+    public List<LaggingNode> laggingNodes() {
+        List<LaggingNode> lagging = new ArrayList<>();
+        for (Member peer : map.get().peers()) {
+            int missed = gossip.keyring().missed(peer.record().content().epochs());
+            if (missed > 0) {
+                int left = Epochs.KEPT - 1 - missed;
+                lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
+            }
+        }
+        return lagging;
     }
 
     /// The other nodes as `warren peers` shows them, with current counters.

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /// Forwards queries to the host's name servers, from the host's namespace. Thread-safe.
-final class HostUpstream implements Upstream {
+record HostUpstream(Servers servers, RandomGenerator random) implements Upstream {
     private static final Logger LOG = System.getLogger(HostUpstream.class.getName());
 
     /// For each server, the same as in Docker's resolver.
@@ -23,14 +23,6 @@ final class HostUpstream implements Upstream {
 
     interface Servers {
         List<InetSocketAddress> read() throws IOException;
-    }
-
-    private final Servers servers;
-    private final RandomGenerator random;
-
-    HostUpstream(Servers servers, RandomGenerator random) {
-        this.servers = servers;
-        this.random = random;
     }
 
     @Override

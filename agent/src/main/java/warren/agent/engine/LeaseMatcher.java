@@ -21,7 +21,7 @@ import warren.net.IpAddress;
 /// Docker 29 names the container in the request. Older versions do not, but they hold its lock, so
 /// a container that can be inspected during the request is not the one. A wrong guess among the
 /// others costs only a changed address.
-final class LeaseMatcher {
+record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     static final Duration INSPECT_TIMEOUT = Duration.ofMillis(200);
     private static final int MAX_INSPECTIONS = 32;
 
@@ -32,16 +32,6 @@ final class LeaseMatcher {
         LOCKED,
         RUNNING,
         STOPPED
-    }
-
-    private final DockerApi docker;
-    private final Executor background;
-    private final Duration timeout;
-
-    LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
-        this.docker = docker;
-        this.background = background;
-        this.timeout = timeout;
     }
 
     /// The addresses to try, best first.

@@ -20,18 +20,10 @@ import warren.control.Finding;
 
 /// Makes Docker's networks match the network table. It removes only networks that it created, and
 /// only if the table contradicts them. Called under [DockerEngine]'s lock.
-final class NamedDockerNetworks {
+record NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
     /// @param problems by network name
     /// @param reserved the subnets that Docker has outside the table, see [Reservation#subnets]
     record Outcome(Map<String, Finding> problems, long reserved) {}
-
-    private final DockerApi docker;
-    private final OverlayNetwork overlay;
-
-    NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
-        this.docker = docker;
-        this.overlay = overlay;
-    }
 
     /// The networks of all drivers.
     List<LocalNetwork> list() throws IOException {

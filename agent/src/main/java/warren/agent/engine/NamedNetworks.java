@@ -141,14 +141,9 @@ public final class NamedNetworks implements NetworkApi {
 
     /// Waits for the first sync after a start, so that decisions are not based on stale data.
     private SubnetUsage usage() throws IOException {
-        long start = host.nanoTime();
-        try {
-            while (!gossip.names().isCurrent() && host.nanoTime() - start < CATCH_UP_NANOS) {
-                host.sleep(POLL_NANOS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the agent is stopping", e);
+        host.await(gossip.names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new IOException("the agent is stopping");
         }
         List<LocalNetwork> local = docker.localNetworks();
         return new SubnetUsage(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.host;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,6 +36,22 @@ public interface Host extends InstantSource {
 
     /// Blocks the calling thread. Never call it on a loop.
     void sleep(long nanos) throws InterruptedException;
+
+    /// Blocks until a condition holds, the timeout expires or the thread is interrupted.
+    ///
+    /// @return whether the condition holds
+    @CanIgnoreReturnValue
+    default boolean await(BooleanSupplier condition, long pollNanos, long timeoutNanos) {
+        long start = nanoTime();
+        try {
+            while (!condition.getAsBoolean() && nanoTime() - start < timeoutNanos) {
+                sleep(pollNanos);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return condition.getAsBoolean();
+    }
 
     /// Runs work that may block on its own thread.
     void start(String name, Runnable work);

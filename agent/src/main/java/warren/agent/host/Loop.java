@@ -10,6 +10,9 @@ import java.time.Duration;
 /// If a piece of work fails, the loop logs it and continues. The next run of the timer handler
 /// rebuilds the state from what it finds.
 public interface Loop {
+    /// How long callers wait for a loop whose work never blocks for long.
+    Duration TIMEOUT = Duration.ofSeconds(5);
+
     /// The loop's periodic work.
     interface TimerHandler {
         /// Runs the periodic work that is due.
@@ -26,6 +29,13 @@ public interface Loop {
     /// Work without a result.
     interface Task {
         void run() throws IOException;
+
+        default Work<Boolean> asWork() {
+            return () -> {
+                run();
+                return true;
+            };
+        }
     }
 
     void start();
@@ -54,12 +64,14 @@ public interface Loop {
 
     /// The same for work without a result.
     default void run(Task task, Duration timeout) throws IOException {
-        boolean _ =
-                call(
-                        () -> {
-                            task.run();
-                            return true;
-                        },
-                        timeout);
+        boolean _ = call(task.asWork(), timeout);
+    }
+
+    default void run(Task task) throws IOException {
+        run(task, TIMEOUT);
+    }
+
+    default <T> T call(Work<T> work) throws IOException {
+        return call(work, TIMEOUT);
     }
 }

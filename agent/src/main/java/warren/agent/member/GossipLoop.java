@@ -4,7 +4,6 @@ package warren.agent.member;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,8 +41,6 @@ import warren.net.IpAddress;
 /// file. Public methods may be called from any thread.
 public final class GossipLoop implements KeyPublisher {
     private static final Logger LOG = System.getLogger(GossipLoop.class.getName());
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// How far ahead of our own sequence number a member's claim about our record may be. The
     /// member need not prove the claim, and after a number near the maximum this node could publish
@@ -138,17 +135,16 @@ public final class GossipLoop implements KeyPublisher {
                         networks.saveIfChanged();
                         records.saveRecords();
                         socket.close();
-                    },
-                    TIMEOUT);
+                    });
         } catch (IOException e) {
             LOG.log(Level.WARNING, "records not saved reason={0}", e.getMessage());
         }
-        loop.stop(TIMEOUT);
+        loop.stop(Loop.TIMEOUT);
     }
 
     /// Binds the socket at once; called when the node address has just been set.
     public void listen() throws IOException {
-        loop.run(socket::bind, TIMEOUT);
+        loop.run(socket::bind);
     }
 
     @Override
@@ -189,7 +185,7 @@ public final class GossipLoop implements KeyPublisher {
     /// Reports a stalled loop, and content that this node's record has no room for.
     public List<Finding> problems() {
         List<Finding> found = new ArrayList<>();
-        if (loop.isStalled(TIMEOUT)) {
+        if (loop.isStalled(Loop.TIMEOUT)) {
             found.add(
                     ProblemCode.AGENT_STALLED.of(
                             "the gossip loop is not responding", "restart the agent"));
@@ -213,13 +209,12 @@ public final class GossipLoop implements KeyPublisher {
         return loop.call(
                 () ->
                         Arrays.stream(GossipDrop.values())
-                                .collect(Collectors.toMap(reason -> reason, gossip::dropped)),
-                TIMEOUT);
+                                .collect(Collectors.toMap(reason -> reason, gossip::dropped)));
     }
 
     /// See [Gossip#latencies].
     public Map<NodeId, Long> latencies() throws IOException {
-        return loop.call(() -> gossip.latencies(host.nanoTime()), TIMEOUT);
+        return loop.call(() -> gossip.latencies(host.nanoTime()));
     }
 
     /// The content of this node's record, including what it has no room for.
@@ -247,8 +242,7 @@ public final class GossipLoop implements KeyPublisher {
                                     || (gossip.member(id) == null && pending.forget(id));
                     publishView();
                     return done;
-                },
-                TIMEOUT);
+                });
     }
 
     /// Tells the other nodes that this one leaves. Keep the loop running for a moment, so that they
@@ -259,13 +253,12 @@ public final class GossipLoop implements KeyPublisher {
                     records.leave();
                     gossip.leave(host.nanoTime());
                     reschedule();
-                },
-                TIMEOUT);
+                });
     }
 
     /// Whether a node may get the newest secret although it proved only an older one.
     public boolean isMember(NodeId id) throws IOException {
-        return loop.call(() -> gossip.isMember(id), TIMEOUT);
+        return loop.call(() -> gossip.isMember(id));
     }
 
     /// Whether a datagram has come through the tunnel after this time.
@@ -274,7 +267,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     public List<KnownNode> known() throws IOException {
-        return loop.call(gossip::known, TIMEOUT);
+        return loop.call(gossip::known);
     }
 
     /// Adds a node that a join exchange admitted, see [Gossip#admit].
@@ -284,8 +277,7 @@ public final class GossipLoop implements KeyPublisher {
                     gossip.admit(joiner, tag, host.nanoTime());
                     publishView();
                     records.saveRecords();
-                },
-                TIMEOUT);
+                });
     }
 
     /// Adds the nodes, secrets and evictions that a member sent in response to our join.
@@ -295,8 +287,7 @@ public final class GossipLoop implements KeyPublisher {
                     gossip.welcomed(joined, host.nanoTime());
                     publishView();
                     records.saveRecords();
-                },
-                TIMEOUT);
+                });
     }
 
     private void announceSecrets() throws IOException {
@@ -318,8 +309,7 @@ public final class GossipLoop implements KeyPublisher {
                         gossip.publish(records.own(), host.nanoTime());
                         publishView();
                     }
-                },
-                TIMEOUT);
+                });
     }
 
     /// Verifies and stores a record that a known member sent outside the tunnel.
@@ -347,8 +337,7 @@ public final class GossipLoop implements KeyPublisher {
                     }
                     publishNow(content -> content, sequence);
                     return records.own();
-                },
-                TIMEOUT);
+                });
     }
 
     private long onTimer(long nowNanos) throws IOException {
@@ -421,8 +410,8 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void refreshNames() {
-        publishViewIfOutdated(); // address claims first: a name counts only if its node owns the
-        // address
+        // Claims first: a name counts only if its node owns the address.
+        publishViewIfOutdated();
         names.refresh();
     }
 

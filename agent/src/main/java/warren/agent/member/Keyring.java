@@ -4,6 +4,7 @@ package warren.agent.member;
 import java.util.List;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 
 /// The valid secrets and the evicted nodes, as this node knows them at one moment. Immutable. The
@@ -27,5 +28,11 @@ public record Keyring(List<Epoch> epochs, List<Eviction> evictions) {
     /// The tags with which records announce the secrets held.
     List<Integer> tags() {
         return epochs.stream().map(Epoch::tag).toList();
+    }
+
+    /// The rotations since the newest secret with one of these tags; `KEPT` if none is kept.
+    public int missed(List<Integer> tags) {
+        int newer = (int) epochs.stream().takeWhile(it -> !tags.contains(it.tag())).count();
+        return newer == epochs.size() ? Epochs.KEPT : newer;
     }
 }

@@ -4,7 +4,6 @@ package warren.agent.member;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.List;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -22,7 +21,6 @@ import warren.cluster.node.NodeId;
 @SuppressWarnings("ReferenceEquality") // a table is replaced when it changes
 public final class NetworkReplica {
     private static final Logger LOG = System.getLogger(NetworkReplica.class.getName());
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Host host;
     private final Loop loop;
@@ -50,11 +48,11 @@ public final class NetworkReplica {
 
     /// Saves a definition, then spreads it.
     public void define(String name, int subnet, boolean internal) throws IOException {
-        loop.run(() -> write(new Definition(name, version(name), subnet, internal)), TIMEOUT);
+        loop.run(() -> write(new Definition(name, version(name), subnet, internal)));
     }
 
     public void remove(String name) throws IOException {
-        loop.run(() -> write(new Tombstone(name, version(name))), TIMEOUT);
+        loop.run(() -> write(new Tombstone(name, version(name))));
     }
 
     /// Publishes this node's [Reservation] soon, if it has changed.

@@ -4,7 +4,6 @@ package warren.agent.member;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import warren.agent.host.Host;
@@ -18,7 +17,6 @@ import warren.cluster.store.StateFiles;
 /// be called from any thread; the others run on the gossip loop.
 public final class SecretReplica {
     private static final Logger LOG = System.getLogger(SecretReplica.class.getName());
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Host host;
     private final Loop loop;
@@ -48,7 +46,7 @@ public final class SecretReplica {
 
     /// Creates a new secret. It is saved when this returns, and announced right after.
     public void rotate() throws IOException {
-        loop.run(() -> withNewSecret(fresh -> gossip.rotate(fresh, host.nanoTime())), TIMEOUT);
+        loop.run(() -> withNewSecret(fresh -> gossip.rotate(fresh, host.nanoTime())));
     }
 
     /// Rotates unless the secret with this tag has been replaced, even by one that is not saved
@@ -60,15 +58,12 @@ public final class SecretReplica {
                         LOG.log(Level.INFO, "rotating the cluster secret on schedule");
                         rotate();
                     }
-                },
-                TIMEOUT);
+                });
     }
 
     /// Evicts a node and creates a new secret, which that node does not get.
     public void evict(NodeId id, String name) throws IOException {
-        loop.run(
-                () -> withNewSecret(fresh -> gossip.evict(id, name, fresh, host.nanoTime())),
-                TIMEOUT);
+        loop.run(() -> withNewSecret(fresh -> gossip.evict(id, name, fresh, host.nanoTime())));
     }
 
     private void withNewSecret(Consumer<byte[]> use) throws IOException {

@@ -18,7 +18,7 @@ import warren.net.IpAddress;
 
 /// Answers a query from the [Zone] or forwards it. It delays a negative response while the name may
 /// be about to arrive, so that an existing name is never denied. Thread-safe.
-final class Resolver implements DnsHandler {
+record Resolver(Zone zone, Directory directory, Duration maxDelay) implements DnsHandler {
     /// Below musl's retry interval of 2.5 s.
     static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
@@ -35,16 +35,6 @@ final class Resolver implements DnsHandler {
 
         /// False after a start, until the names of other nodes are up to date.
         boolean isSynchronized();
-    }
-
-    private final Zone zone;
-    private final Directory directory;
-    private final Duration maxDelay;
-
-    Resolver(Zone zone, Directory directory, Duration maxDelay) {
-        this.zone = zone;
-        this.directory = directory;
-        this.maxDelay = maxDelay;
     }
 
     @Override

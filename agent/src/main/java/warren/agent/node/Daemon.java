@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.problem.Refusal;
+import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -182,7 +184,12 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     private void resume() throws IOException {
         Migration.run(files);
-        StateRepair.run(host, files);
+        if (files.lacksOnlyTunnelKey()) {
+            // The identity key signs the record, so peers accept a new WireGuard key in it.
+            files.saveTunnelKey(KeyRotation.generate(host.random()));
+            Path key = files.directory().path(NodeFiles.TUNNEL_KEY);
+            LOG.log(Level.WARNING, "replaced the missing or damaged {0} with a new key", key);
+        }
         SavedNode saved = files.load();
         if (saved == null) {
             return;
@@ -308,7 +315,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     @Override
     public NodeApi node() throws RefusedException {
-        return running().api();
+        return running().components().api;
     }
 
     /// @throws RefusedException if this machine is not a node, or its node cannot run
@@ -392,7 +399,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public Explanation doctor() throws IOException {
         JoinedNode node = joined;
         return node != null
-                ? node.api().doctor()
+                ? node.components().api.doctor()
                 : new Preflight(host, config, resources).run(status().findings());
     }
 

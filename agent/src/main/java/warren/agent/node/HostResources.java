@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.net.SocketException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,24 +23,12 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateProblems;
-import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
 import warren.linux.route.Link;
 
 /// The resources that a node uses on its machine: ports, links, rules and files. Checks that they
 /// are free before a node is created, and releases them when it is removed. Stateless.
-final class HostResources {
-    private final Host host;
-    private final AgentConfig config;
-    private final NodeFiles files;
-    private final Tunnel tunnel;
-
-    HostResources(Host host, AgentConfig config, NodeFiles files) {
-        this.host = host;
-        this.config = config;
-        this.files = files;
-        this.tunnel = host.tunnel();
-    }
+record HostResources(Host host, AgentConfig config, NodeFiles files) {
 
     /// A description of what is left of a node although its records are missing; null if nothing
     /// is.
@@ -67,7 +56,7 @@ final class HostResources {
     void clear() throws IOException {
         files.directory().delete(NodeFiles.PENDING_JOIN);
         files.forget();
-        tunnel.remove();
+        host.tunnel().remove();
         // A node that could not run has not detached its containers.
         deleteLinks(NodeNetwork::isContainerLink);
         clearKernel();
@@ -87,13 +76,11 @@ final class HostResources {
     void clearKernel() throws IOException {
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
-            for (Change change : KernelPlan.changes(DesiredState.nothing(), left, kernel)) {
-                kernel.apply(change);
-            }
-            for (Change change : PolicyRules.changes(List.of(), kernel.rules())) {
-                kernel.apply(change);
-            }
-            for (Change change : Forwarding.off(left, kernel)) {
+            List<Change> changes =
+                    new ArrayList<>(KernelPlan.changes(DesiredState.nothing(), left, kernel));
+            changes.addAll(PolicyRules.changes(List.of(), kernel.rules()));
+            changes.addAll(Forwarding.off(left, kernel));
+            for (Change change : changes) {
                 kernel.apply(change);
             }
         }
@@ -107,7 +94,7 @@ final class HostResources {
     void undo(IOException failure) {
         try {
             files.forget();
-            tunnel.remove();
+            host.tunnel().remove();
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
@@ -124,7 +111,7 @@ final class HostResources {
 
     /// A tunnel that already runs holds its own port, so that one is not checked.
     void refuseTakenTunnelPort(Snapshot snapshot) throws IOException {
-        if (snapshot.link(tunnel.interfaceName()) != null) {
+        if (snapshot.link(host.tunnel().interfaceName()) != null) {
             return;
         }
         try {

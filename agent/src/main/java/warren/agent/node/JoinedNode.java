@@ -33,6 +33,8 @@ final class JoinedNode implements AutoCloseable {
     /// Several gossip probes, each of which a reachable peer answers.
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final NodeComponents components;
 
     private @Nullable Closeable events;
@@ -41,11 +43,6 @@ final class JoinedNode implements AutoCloseable {
     private JoinedNode(NodeComponents components, long instance) {
         this.components = components;
         this.instance = instance;
-    }
-
-    /// Handles the API's requests to this node.
-    NodeApiHandler api() {
-        return components.api;
     }
 
     NodeComponents components() {
@@ -184,11 +181,7 @@ final class JoinedNode implements AutoCloseable {
         components.secretRotator.stop();
         boolean reached = !hasPeers() || awaitContact();
         components.gossip.leave();
-        try {
-            components.host.sleep(LEAVE_NANOS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        components.host.await(() -> false, LEAVE_NANOS, LEAVE_NANOS);
         components.paths.stopRelay();
         return reached;
     }
@@ -201,14 +194,7 @@ final class JoinedNode implements AutoCloseable {
     /// Peers do not acknowledge a leave, so contact is checked just before it.
     private boolean awaitContact() {
         long start = components.host.nanoTime();
-        try {
-            while (!components.gossip.hasHeardSince(start)
-                    && components.host.nanoTime() - start < CONTACT_NANOS) {
-                components.host.sleep(TimeUnit.MILLISECONDS.toNanos(50));
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        return components.gossip.hasHeardSince(start);
+        return components.host.await(
+                () -> components.gossip.hasHeardSince(start), POLL_NANOS, CONTACT_NANOS);
     }
 }

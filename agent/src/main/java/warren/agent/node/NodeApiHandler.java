@@ -10,7 +10,6 @@ import warren.agent.api.NodeApi;
 import warren.agent.cni.CniEngine;
 import warren.agent.diagnostics.AddressTable;
 import warren.agent.diagnostics.Diagnostics;
-import warren.agent.diagnostics.LaggingNodes;
 import warren.agent.diagnostics.NodeLookup;
 import warren.agent.diagnostics.StatusReport;
 import warren.agent.diagnostics.TrustMismatches;
@@ -20,12 +19,14 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.KeyRotation;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.store.PendingPeer;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
@@ -46,7 +47,6 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.PingReport;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.SecretStatus;
 import warren.control.Token;
@@ -82,7 +82,7 @@ record NodeApiHandler(
 
     @Override
     public List<LaggingNode> laggingNodes() {
-        return LaggingNodes.of(gossip.keyring(), gossip.view());
+        return report.laggingNodes();
     }
 
     @Override
@@ -173,18 +173,16 @@ record NodeApiHandler(
 
     private static RefusedException notDead(Member member) {
         String name = member.record().name();
-        return new RefusedException(
-                switch (member.state()) {
-                    case ALIVE ->
-                            new Problem(
-                                    name + " is alive, and only dead nodes can be forgotten",
-                                    "run `warren leave` on that node, or `warren evict` on this one");
-                    case LEFT -> new Problem(name + " has already left", null);
-                    case SUSPECT, DEAD, FORGOTTEN ->
-                            new Problem(
-                                    name + " does not answer, but is not known to be dead yet",
-                                    "try again in ten seconds");
-                });
+        if (member.state() == MemberState.ALIVE) {
+            return Refusal.of(
+                    name + " is alive, and only dead nodes can be forgotten",
+                    "run `warren leave` on that node, or `warren evict` on this one");
+        }
+        return member.state() == MemberState.LEFT
+                ? Refusal.of(name + " has already left", null)
+                : Refusal.of(
+                        name + " does not answer, but is not known to be dead yet",
+                        "try again in ten seconds");
     }
 
     @Override

@@ -163,7 +163,7 @@ final class NodeComponents {
                         host.tunnel(),
                         () -> paths.ports(port),
                         config.served());
-        var keys = new TunnelKeys(node.identity(), node.secrets().getFirst());
+        var keys = new TunnelKeys(node.identity(), () -> gossip.keyring().secrets());
         var tunnel =
                 new TunnelStep(
                         host.tunnel(), kernel, self, node.tunnelKey(), port, keys, keyOwners);
@@ -172,7 +172,6 @@ final class NodeComponents {
                 new Reconciler(
                         host,
                         map,
-                        gossip::keyring,
                         paths,
                         keyRotation,
                         publisher,

@@ -48,8 +48,6 @@ public final class PathLoop {
     /// Events this close together cause one run of the [PathFinder].
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     /// A flood of probes must not hold up the reconciler for longer.
     private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -109,7 +107,7 @@ public final class PathLoop {
     }
 
     public void stop() {
-        loop.stop(TIMEOUT);
+        loop.stop(Loop.TIMEOUT);
         prober.close();
         notices.clear();
         RelayServer server = relay;
@@ -120,7 +118,7 @@ public final class PathLoop {
 
     /// Stops the relay, whose process otherwise outlives the agent.
     public void stopRelay() throws IOException {
-        loop.run(registrar::end, TIMEOUT);
+        loop.run(registrar::end);
     }
 
     /// The ports between which the ruleset redirects probes.

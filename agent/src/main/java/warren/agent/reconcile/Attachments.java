@@ -220,12 +220,7 @@ public final class Attachments {
     }
 
     private void run(Loop.Task work) throws IOException {
-        boolean _ =
-                call(
-                        () -> {
-                            work.run();
-                            return true;
-                        });
+        boolean _ = call(work.asWork());
     }
 
     private Collection<Member> members() {
@@ -298,13 +293,10 @@ public final class Attachments {
             reconciler.passNow();
         }
         if (map.get().mtu() == 0) {
-            throw Refusal.of("the tunnel is not up yet" + reason(), "try again");
+            List<Finding> problems = reconciler.problems();
+            String reason = problems.isEmpty() ? "" : " (" + problems.getFirst().line() + ")";
+            throw Refusal.of("the tunnel is not up yet" + reason, "try again");
         }
-    }
-
-    private String reason() {
-        List<Finding> now = reconciler.lastProblems();
-        return now.isEmpty() ? "" : " (" + now.getFirst().line() + ")";
     }
 
     private Container connect(
@@ -333,7 +325,7 @@ public final class Attachments {
     /// link sends nothing.
     public void detachLink(String name) throws IOException {
         boolean _ = call(() -> containers.detach(name));
-        reconciler.wake();
+        reconciler.detachedSoon();
     }
 
     /// Like [#detach] for each name, with one pass per batch.

@@ -30,7 +30,7 @@ import warren.tunnel.uapi.UapiException;
 
 /// Applies the difference between the desired and the actual configuration to the device. Confined
 /// to the reconcile loop.
-final class DeviceWriter {
+record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
     private static final Logger LOG = System.getLogger(DeviceWriter.class.getName());
 
     /// Holds the allowed IPs of peers while they are recreated. Without a peer, the kernel answers
@@ -38,16 +38,6 @@ final class DeviceWriter {
     /// private key.
     private static final PublicKey PLACEHOLDER =
             new PublicKey(LabelledHash.of(32, "warren placeholder peer"));
-
-    private final Tunnel tunnel;
-    private final int listenPort;
-    private final KeyOwners owners;
-
-    DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
-        this.tunnel = tunnel;
-        this.listenPort = listenPort;
-        this.owners = owners;
-    }
 
     /// @param byNode the peers of `state`
     /// @param recreate peers to remove and add again

@@ -31,12 +31,7 @@ final class ReconcileStatus {
                 "the agent retries; if it persists, see `journalctl -u warren`");
     }
 
-    /// The problems of the last pass.
-    List<Finding> lastProblems() {
-        return problems;
-    }
-
-    /// The same, or that the tunnel is still starting.
+    /// The problems of the last pass, or that the tunnel is still starting.
     List<Finding> problems() {
         List<Finding> now = new ArrayList<>(problems);
         if (now.isEmpty() && tunnel.isStarting()) {

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.PacketFilter;
@@ -20,7 +19,6 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.member.Keyring;
 import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.ProblemCode;
@@ -52,7 +50,7 @@ public final class Reconciler {
     private final PassSchedule schedule;
     private final ReconcileStatus status;
     private final LiveMap map;
-    private final Supplier<Keyring> keyring;
+
     private final PathLoop paths;
     private final KeyRotation keyRotation;
     private final RecordPublisher publisher;
@@ -67,7 +65,6 @@ public final class Reconciler {
     public Reconciler(
             Host host,
             LiveMap map,
-            Supplier<Keyring> keyring,
             PathLoop paths,
             KeyRotation keyRotation,
             RecordPublisher publisher,
@@ -80,7 +77,7 @@ public final class Reconciler {
         this.schedule = new PassSchedule(host.nanoTime());
         this.status = new ReconcileStatus(host.tunnel());
         this.map = map;
-        this.keyring = keyring;
+
         this.paths = paths;
         this.keyRotation = keyRotation;
         this.publisher = publisher;
@@ -122,12 +119,7 @@ public final class Reconciler {
         loop.dueBy(schedule.dueNanos(host.nanoTime()));
     }
 
-    /// The problems of the last pass.
-    List<Finding> lastProblems() {
-        return status.lastProblems();
-    }
-
-    /// The same, or that the tunnel is still starting.
+    /// The problems of the last pass, or that the tunnel is still starting.
     public List<Finding> problems() {
         return status.problems();
     }
@@ -213,6 +205,11 @@ public final class Reconciler {
     void detached() {
         containers.publish();
         pass(now -> firewall.reload(map.get(), now));
+    }
+
+    /// The same without waiting. Called from any thread.
+    void detachedSoon() {
+        loop.offer(this::detached);
     }
 
     private long onTimer(long nowNanos) throws IOException {
@@ -313,7 +310,7 @@ public final class Reconciler {
 
     private void updateTunnel(HostNetwork now) throws IOException {
         paths.setMembers(map.get(), now);
-        tunnel.useSecrets(keyring.get().secrets());
+
         keyRotation.advance(paths::contact, tunnel::useKey);
         paths.keysApplied(applyPeers());
         publisher.publish(now); // with the relays and the NAT that the paths have found

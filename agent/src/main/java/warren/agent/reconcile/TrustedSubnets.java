@@ -19,17 +19,7 @@ import warren.net.IpPrefix;
 
 /// The subnets that this node trusts: those in its configuration, and those saved by `warren
 /// trust`. Changed on the reconcile loop, read by any thread.
-public final class TrustedSubnets {
-
-    private final List<IpPrefix> configured;
-    private final IpPrefix overlay;
-    private final SettingsFile settings;
-
-    public TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, SettingsFile settings) {
-        this.configured = configured;
-        this.overlay = overlay;
-        this.settings = settings;
-    }
+public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, SettingsFile settings) {
 
     public List<IpPrefix> all() {
         return Stream.concat(configured.stream(), settings.current().trusted().stream())

@@ -18,19 +18,11 @@ import warren.net.DeviceState;
 import warren.net.PrivateKey;
 
 /// Manages the ownership of the tunnel's network interface. Confined to the reconcile loop.
-final class TunnelLink {
+record TunnelLink(Tunnel tunnel, Kernel kernel) {
     private static final Logger LOG = System.getLogger(TunnelLink.class.getName());
 
     /// The kinds of link that a tunnel of ours can be, see [Tunnel#kind()].
     private static final List<String> TUNNEL_KINDS = List.of("tun", "wireguard");
-
-    private final Tunnel tunnel;
-    private final Kernel kernel;
-
-    TunnelLink(Tunnel tunnel, Kernel kernel) {
-        this.tunnel = tunnel;
-        this.kernel = kernel;
-    }
 
     /// Removes former tunnels, and fails if another program's interface has the tunnel's name.
     void prepare(Snapshot snapshot, PrivateKey privateKey) throws IOException {

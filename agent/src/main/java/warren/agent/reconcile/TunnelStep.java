@@ -18,7 +18,6 @@ import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.cluster.node.NodeId;
-import warren.cluster.secret.ClusterSecret;
 import warren.linux.route.Link;
 import warren.net.DeviceState;
 import warren.net.PeerState;
@@ -30,7 +29,6 @@ import warren.wireguard.X25519;
 public final class TunnelStep {
     private final Tunnel tunnel;
     private final TunnelLink link;
-    private final TunnelKeys keys;
     private final KeyOwners owners;
     private final DesiredPeers desired;
     private final KeySwitch keySwitch;
@@ -51,7 +49,6 @@ public final class TunnelStep {
             KeyOwners owners) {
         this.tunnel = tunnel;
         this.link = new TunnelLink(tunnel, kernel);
-        this.keys = keys;
         this.owners = owners;
         this.desired = new DesiredPeers(keys, owners);
         this.keySwitch = new KeySwitch(tunnel, self);
@@ -66,11 +63,6 @@ public final class TunnelStep {
         privateKey = key;
         ownKey = new X25519().publicKey(key);
         old.destroy();
-    }
-
-    /// @param secrets the valid ones, newest first
-    void useSecrets(List<ClusterSecret> secrets) {
-        keys.use(secrets);
     }
 
     /// Starts the tunnel if necessary and marks its interface. Refuses another program's.

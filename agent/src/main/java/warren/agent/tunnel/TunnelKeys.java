@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeRecord;
@@ -30,21 +31,18 @@ public final class TunnelKeys {
     private record Key(IdentityKey other, int tag) {}
 
     private final Identity identity;
-    private List<ClusterSecret> secrets;
+    private final Supplier<List<ClusterSecret>> held;
     private final Map<Key, PresharedKey> keys = new HashMap<>();
 
-    public TunnelKeys(Identity identity, ClusterSecret secret) {
+    /// @param held the valid secrets, newest first
+    public TunnelKeys(Identity identity, Supplier<List<ClusterSecret>> held) {
         this.identity = identity;
-        this.secrets = List.of(secret);
-    }
-
-    /// @param held newest first
-    public void use(List<ClusterSecret> held) {
-        secrets = List.copyOf(held);
+        this.held = held;
     }
 
     /// @param quiet whether there is no session with the peer, and no handshake succeeds
     public PresharedKey with(NodeRecord peer, boolean quiet, long nowNanos) {
+        List<ClusterSecret> secrets = held.get();
         ClusterSecret newest = secrets.getFirst();
         ClusterSecret common = newest;
         for (ClusterSecret secret : secrets.reversed()) {
@@ -70,10 +68,9 @@ public final class TunnelKeys {
     /// Wipes the keys for all other peers, and those of secrets no longer held.
     public void retain(Collection<IdentityKey> peers) {
         Set<IdentityKey> wanted = new HashSet<>(peers);
-        Set<Integer> held = new HashSet<>();
-        secrets.forEach(secret -> held.add(secret.tag()));
+        List<Integer> tags = held.get().stream().map(ClusterSecret::tag).toList();
         for (Key each : List.copyOf(keys.keySet())) {
-            if (!wanted.contains(each.other) || !held.contains(each.tag)) {
+            if (!wanted.contains(each.other) || !tags.contains(each.tag)) {
                 Objects.requireNonNull(keys.remove(each)).destroy();
             }
         }

@@ -112,18 +112,18 @@ final class SteppedLoop implements Loop {
 
     private void drain() {
         while (!queue.isEmpty()) {
-            run(queue.remove());
+            execute(queue.remove());
         }
     }
 
     private void runTimer() {
         if (dueNanos <= time.now()) {
             dueNanos = time.now() + TimeUnit.SECONDS.toNanos(1);
-            run(() -> dueNanos = timerHandler.run(time.now()));
+            execute(() -> dueNanos = timerHandler.run(time.now()));
         }
     }
 
-    private void run(Task task) {
+    private void execute(Task task) {
         busy = true;
         try {
             task.run();

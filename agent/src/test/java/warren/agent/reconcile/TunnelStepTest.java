@@ -85,7 +85,7 @@ class TunnelStepTest {
                         new NodeId(0, 1),
                         new PrivateKey(key(1)),
                         51820,
-                        new TunnelKeys(identity, secret),
+                        new TunnelKeys(identity, () -> List.of(secret)),
                         owners);
     }
 

@@ -24,30 +24,31 @@ final class TunnelKeysTest {
     private final ClusterSecret first = ClusterSecret.random(random);
     private final ClusterSecret second = new ClusterSecret(2, bytes(7));
     private final ClusterSecret rival = new ClusterSecret(2, bytes(8));
-    private final TunnelKeys keys = new TunnelKeys(self, first);
+    private List<ClusterSecret> held = List.of(first);
+    private final TunnelKeys keys = new TunnelKeys(self, () -> held);
 
     @Test
     void aPairChangesItsKeyWhenBothAnnounceTheNewSecret() {
         var before = keys.with(record(first), false, 0);
-        keys.use(List.of(second, first));
+        held = List.of(second, first);
         assertEquals(before, keys.with(record(first), false, 0), "the peer has it not yet");
         var after = keys.with(record(second, first), false, 0);
         assertNotEquals(before, after);
-        TunnelKeys theirs = new TunnelKeys(peer, second);
+        TunnelKeys theirs = new TunnelKeys(peer, () -> List.of(second));
         assertEquals(after, theirs.with(record(self, second), false, 0));
     }
 
     @Test
     void usesTheSharedOfTwoSecretsWithOneNumber() {
-        keys.use(List.of(second, rival, first));
+        held = List.of(second, rival, first);
         assertEquals(
-                new TunnelKeys(self, rival).with(record(rival), false, 0),
+                new TunnelKeys(self, () -> List.of(rival)).with(record(rival), false, 0),
                 keys.with(record(rival, first), false, 0));
     }
 
     @Test
     void alternatesSecretsForASilentOutdatedPeer() {
-        keys.use(List.of(second, first));
+        held = List.of(second, first);
         var older = keys.with(record(first), true, 0);
         var newest = keys.with(record(first), true, TunnelKeys.TURN_NANOS);
         assertNotEquals(older, newest);
@@ -57,7 +58,7 @@ final class TunnelKeysTest {
 
     @Test
     void neverTriesAnOlderSecret() {
-        keys.use(List.of(second, first));
+        held = List.of(second, first);
         var newest = keys.with(record(second, first), false, 0);
         for (int turn = 0; turn < 6; turn++) {
             long now = turn * TunnelKeys.TURN_NANOS;
