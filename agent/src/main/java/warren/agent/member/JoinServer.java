@@ -153,7 +153,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
 
     @Override
     public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
-        NodeRecord record = wanted.joiner().record();
+        NodeRecord record = wanted.newcomer().record();
         boolean known = gossip.isMember(record.id());
         // Every node that has been a member has claimed addresses.
         boolean isNew = record.content().claims().isEmpty() && !known;
@@ -164,7 +164,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             throw new IOException(
                     "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
         }
-        gossip.admit(wanted.joiner(), wanted.tag());
+        gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(record.id(), source);
         LOG.log(
                 known ? Level.DEBUG : Level.INFO,

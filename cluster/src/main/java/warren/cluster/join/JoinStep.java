@@ -18,7 +18,7 @@ public sealed interface JoinStep {
     /// [JoinResponder#installed]. Its record is verified, and it is the node at the other end.
     ///
     /// @param tag of the secret that it proved
-    record Install(KnownNode joiner, int tag) implements JoinStep {}
+    record Install(KnownNode newcomer, int tag) implements JoinStep {}
 
     /// Initiator: the cluster has accepted this node. Nodes include the responder.
     record Joined(ClusterDescriptor cluster, NodeRecord responder, List<KnownNode> nodes, News news)

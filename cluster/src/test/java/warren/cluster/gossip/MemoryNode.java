@@ -425,7 +425,7 @@ public final class MemoryNode {
 
     private void admit(JoinStep.Install install, MemoryNode from) {
         cluster.beforeInstall().run();
-        gossip().admit(install.joiner(), install.tag(), cluster.now());
+        gossip().admit(install.newcomer(), install.tag(), cluster.now());
         settle();
         tunnel.install(from);
         cluster.afterInstall().run();

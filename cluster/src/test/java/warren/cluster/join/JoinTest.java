@@ -419,7 +419,7 @@ final class JoinTest {
     }
 
     private void install(JoinStep.Install step) {
-        installed.add(step.joiner());
+        installed.add(step.newcomer());
     }
 
     private final class Membership implements JoinResponder.Cluster {
