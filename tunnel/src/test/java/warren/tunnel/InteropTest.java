@@ -11,9 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +27,7 @@ import warren.lab.Await;
 @Tag("root")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class InteropTest {
     private TestPair pair;
 
@@ -192,6 +196,7 @@ class InteropTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // the device stays under load, which would cost the next test 5 s
     void peerStaysReachableDuringAFlood() throws Exception {
         pair.a.run("wg set wtn0 peer " + pair.publicB + " remove");
         long before = receivedDatagrams();

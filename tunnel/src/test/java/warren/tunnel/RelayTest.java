@@ -102,6 +102,7 @@ class RelayTest {
         pair.endRelay();
         pair.admitBoth();
         pair.startRelay();
+        pair.awaitPings(); // the next test needs a session that this relay knows
     }
 
     private String startDetached() throws InterruptedException {
