@@ -70,8 +70,8 @@ final class ArchitectureTest {
             agent.reconcile may use problem config store host kernel firewall container tunnel member map peer names
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
-            agent.diagnostics may use problem host kernel firewall container member map peer names
-            agent.metrics may use problem api host kernel member map names diagnostics""";
+            agent.diagnostics may use problem host kernel firewall container tunnel member map peer names
+            agent.metrics may use problem api host kernel tunnel member map peer names diagnostics""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

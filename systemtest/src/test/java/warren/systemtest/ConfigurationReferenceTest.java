@@ -44,9 +44,13 @@ final class ConfigurationReferenceTest {
                         ROOT.resolve("agent/src/main/java/warren/agent/config/AgentConfig.java"));
         // The outer switch selects the key; those nested in it select values.
         String indent = Manual.find("(?m)^( +)case \"", parser).getFirst();
-        assertEquals(
-                new TreeSet<>(Manual.find("(?m)^" + indent + "case \"(.*?)\"", parser)),
-                new TreeSet<>(settings().stream().map(Setting::key).toList()));
+        Set<String> keys = new TreeSet<>(Manual.find("(?m)^" + indent + "case \"(.*?)\"", parser));
+        String services =
+                Manual.read(
+                        ROOT.resolve(
+                                "agent/src/main/java/warren/agent/config/ServiceSettings.java"));
+        keys.addAll(Manual.find("final String (?!OFF)\\w+ = \"(.*?)\"", services));
+        assertEquals(keys, new TreeSet<>(settings().stream().map(Setting::key).toList()));
     }
 
     @ParameterizedTest
