@@ -122,32 +122,33 @@ public record NftRuleset(
                 NatRules.addMasquerading(script);
             }
         }
-        return script.text();
+        return NftScript.DELETE + script.text(); // one transaction
     }
 
     /// The script that turns the `loaded` table into this one; null unless containers were only
-    /// added or only removed, and no rule changes.
+    /// added. It declares the sets again, because for `add element` and `delete element` nft first
+    /// reads the sets of all other tables, which may hold large blocklists.
     @Nullable String updateFrom(NftRuleset loaded) {
         List<SourceFilter> added = new ArrayList<>(containers);
         added.removeAll(new HashSet<>(loaded.containers));
-        List<SourceFilter> removed = new ArrayList<>(loaded.containers);
-        removed.removeAll(new HashSet<>(containers));
-        boolean sameRules =
-                containers.isEmpty() == loaded.containers.isEmpty()
-                        && loaded.equals(
-                                new NftRuleset(
-                                        tunnel,
-                                        overlay,
-                                        nodes,
-                                        loaded.containers,
-                                        borrowed,
-                                        ports,
-                                        vxlanSenders,
-                                        isolation,
-                                        served));
-        return sameRules && added.isEmpty() != removed.isEmpty()
-                ? SpoofingRules.change("add", added) + SpoofingRules.change("delete", removed)
-                : null;
+        NftRuleset before =
+                new NftRuleset(
+                        tunnel,
+                        overlay,
+                        nodes,
+                        loaded.containers,
+                        borrowed,
+                        ports,
+                        vxlanSenders,
+                        isolation,
+                        served);
+        boolean allKept = containers.size() == loaded.containers.size() + added.size();
+        if (!before.equals(loaded) || !allKept || added.isEmpty() || loaded.containers.isEmpty()) {
+            return null;
+        }
+        NftScript script = new NftScript(Map.of());
+        SpoofingRules.addSets(script, added, List.of());
+        return script.text();
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {

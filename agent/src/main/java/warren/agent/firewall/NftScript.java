@@ -2,7 +2,6 @@
 package warren.agent.firewall;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -66,14 +65,6 @@ final class NftScript {
         return '"' + link + '"';
     }
 
-    /// The command that changes a set of the loaded table; empty if there are no elements.
-    static String elements(String verb, String set, List<String> all) {
-        String list = String.join(", ", all);
-        return all.isEmpty()
-                ? ""
-                : "%s element inet %s %s { %s }\n".formatted(verb, NftRuleset.TABLE, set, list);
-    }
-
     void counter(String name) {
         declarations.append("\tcounter ").append(name).append(" { }\n");
     }
@@ -107,9 +98,9 @@ final class NftScript {
         return Objects.requireNonNull(variables.get(variable), variable);
     }
 
-    /// One transaction that replaces the table.
+    /// Creates the table, or adds to the one that is loaded.
     String text() {
-        StringBuilder text = new StringBuilder(DELETE);
+        StringBuilder text = new StringBuilder();
         text.append("table inet " + NftRuleset.TABLE + " {\n").append(declarations);
         chains.forEach((name, rules) -> text.append("\tchain " + name + " {\n" + rules + "\t}\n"));
         return text.append("}\n").toString();

@@ -15,8 +15,8 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Keeps the table `inet warren` loaded. It runs `nft` only when the rules change or another
-/// program changes anything in nftables; the reload also resets the [CounterPair]s. A change of
-/// containers only updates sets. Confined to the reconcile loop, except for [#checkSupport],
+/// program changes anything in nftables; the reload also resets the [CounterPair]s. A new
+/// container only extends sets. Confined to the reconcile loop, except for [#checkSupport],
 /// [#missing] and [#rejection].
 final class NftTable implements AutoCloseable {
     private static final Logger LOG = System.getLogger(NftTable.class.getName());

@@ -98,19 +98,14 @@ final class SpoofingRules {
                 $drop
                 """
                         .formatted(countAgents ? CounterPair.agentBeforeRouting() : ""));
+        addSets(script, rules.containers(), inside);
         if (!rules.containers().isEmpty()) {
-            List<String> links =
-                    rules.containers().stream().map(NftRuleset.SourceFilter::link).toList();
-            inside.addAll(links);
-            script.set("wr_links", "typeof iifname", links.stream().map(NftScript::quote));
             script.add(Hook.PREROUTING, "iifname @wr_links goto wr_from_container");
-            script.set("wr_pins4", "type ifname . ipv4_addr", sources(rules.containers(), true));
-            script.set("wr_pins6", "type ifname . ipv6_addr", sources(rules.containers(), false));
             script.add("wr_from_container", FROM_CONTAINER);
         }
         ShortcutRules.addPrerouting(script);
         script.add(Hook.PREROUTING, FROM_OTHERS);
-        script.set("wr_inside", "typeof iifname", inside.stream().map(NftScript::quote));
+
         script.add(Hook.POSTROUTING, "oifname @wr_inside accept");
         ShortcutRules.addPostrouting(script);
         script.add(Hook.POSTROUTING, "ip saddr $overlay4 $drop\ngoto wr_underlay");
@@ -122,15 +117,19 @@ final class SpoofingRules {
         script.add("wr_underlay", UNDERLAY);
     }
 
-    /// The commands that put containers into the sets, or take them out.
+    /// Declares the sets that list the containers' links and addresses.
     ///
-    /// @param verb `add` or `delete`
-    static String change(String verb, List<NftRuleset.SourceFilter> containers) {
-        List<String> links = containers.stream().map(it -> NftScript.quote(it.link())).toList();
-        return NftScript.elements(verb, "wr_links", links)
-                + NftScript.elements(verb, "wr_inside", links)
-                + NftScript.elements(verb, "wr_pins4", sources(containers, true).toList())
-                + NftScript.elements(verb, "wr_pins6", sources(containers, false).toList());
+    /// @param otherLinks Warren's other interfaces
+    static void addSets(
+            NftScript script, List<NftRuleset.SourceFilter> containers, List<String> otherLinks) {
+        List<String> links = containers.stream().map(NftRuleset.SourceFilter::link).toList();
+        if (!containers.isEmpty()) {
+            script.set("wr_links", "typeof iifname", links.stream().map(NftScript::quote));
+            script.set("wr_pins4", "type ifname . ipv4_addr", sources(containers, true));
+            script.set("wr_pins6", "type ifname . ipv6_addr", sources(containers, false));
+        }
+        Stream<String> inside = Stream.concat(otherLinks.stream(), links.stream());
+        script.set("wr_inside", "typeof iifname", inside.map(NftScript::quote));
     }
 
     /// The pairs of link and source address that containers may use.

@@ -217,9 +217,15 @@ class NftTableTest {
                     table.set(Rulesets.withContainers(2));
                     assertFalse(nft("list ruleset").contains("intruder"));
 
-                    reject("element inet");
                     table.set(Rulesets.FULL);
-                    assertFalse(nft("list ruleset").contains("10.100.5.0"), "falls back to a load");
+                    assertFalse(
+                            nft("list ruleset").contains("10.100.5.0"),
+                            "a removal loads the table");
+
+                    table.set(Rulesets.without(Use.CONTAINERS));
+                    table.set(Rulesets.FULL);
+                    assertTrue(
+                            nft("list ruleset").contains("wr_from_container"), "so does the first");
                 });
     }
 }

@@ -134,7 +134,7 @@ class NftVersionsTest {
             here.run(
                     () -> {
                         NftRuleset loaded = Rulesets.FULL;
-                        for (int count : new int[] {1, 40, 39, 0}) {
+                        for (int count : new int[] {1, 40, 41}) {
                             NftRuleset next = Rulesets.withContainers(count);
                             nft.load(loaded.text(Set.of()));
                             nft.load(next.updateFrom(loaded));
