@@ -137,6 +137,15 @@ final class PathFinder {
         }
     }
 
+    void applied(PathSnapshot written, long nowNanos) {
+        for (Peer peer : peers.values()) {
+            PathSnapshot.Path path = written.paths().get(peer.id());
+            if (path != null && path.switchTo() != null) {
+                peer.path().written(path.switchTo(), nowNanos);
+            }
+        }
+    }
+
     /// Handles a peer's probe, and returns whether to call [#run] now.
     boolean probedBy(Peer peer, Endpoint from, long nowNanos) {
         if (peer.kind(from.withoutSource()) == PeerPath.Kind.RELAY) {

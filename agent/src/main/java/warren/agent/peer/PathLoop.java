@@ -160,8 +160,8 @@ public final class PathLoop {
         nextTopology.set(topology);
     }
 
-    /// Takes the device's state, which the caller may wipe afterwards. Waits until the snapshot
-    /// reflects it, so that a new peer is added to the tunnel together with its endpoint.
+    /// Takes the device's state, which the caller may wipe afterwards. Waits up to a second for the
+    /// snapshot to reflect it, so that a new peer is added together with its endpoint.
     public void observe(DeviceState device) {
         Map<NodeId, PeerState> states = DevicePeers.byNode(cluster, device);
         PrivateKey key = copy(device.privateKey());
@@ -170,7 +170,7 @@ public final class PathLoop {
         }
         try {
             loop.run(() -> {}, OBSERVE_TIMEOUT);
-        } catch (IOException e) { // `onChange` follows when the loop has caught up
+        } catch (IOException e) { // the next observation catches up
             LOG.log(Level.DEBUG, "paths are late reason={0}", e.getMessage());
         }
     }
@@ -207,10 +207,11 @@ public final class PathLoop {
         findSoon();
     }
 
-    /// Takes the records whose keys the tunnel now uses.
-    public void keysApplied(NetworkMap map) {
+    /// Takes the map whose keys and endpoints the tunnel now has.
+    public void applied(NetworkMap map) {
         loop.offer(
                 () -> {
+                    finder.applied(map.paths(), host.nanoTime());
                     notices.update(
                             map.own(), map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
@@ -291,9 +292,7 @@ public final class PathLoop {
         Endpoint seen = probe.seen();
         if (server != null) {
             server.receive(from, received);
-            if (!registrar.isRunning()) { // its process may have to start
-                loop.dueBy(host.nanoTime());
-            }
+            loop.dueBy(registrar.check(host.nanoTime())); // its process may have to start
         } else if (seen != null) {
             session.answered(probe, host.nanoTime());
             loop.dueBy(session.dueNanos());

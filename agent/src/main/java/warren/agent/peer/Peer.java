@@ -149,8 +149,13 @@ final class Peer {
         return moved;
     }
 
+    /// A relay that is in use stays one, even if its member has left or moved.
     private @Nullable NodeId relayAt(@Nullable Endpoint at) {
-        return at == null || endpoints.direct().contains(at) ? null : relays.memberAt(at);
+        if (at == null || endpoints.direct().contains(at)) {
+            return null;
+        }
+        NodeId member = relays.memberAt(at);
+        return member == null && at.equals(summary.at) ? summary.relay : member;
     }
 
     PeerPath.Kind kind(Endpoint at) {

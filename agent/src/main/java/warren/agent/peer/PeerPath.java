@@ -141,9 +141,9 @@ final class PeerPath {
     private long nextAttemptNanos;
     private long sentAtAttempt = -1;
 
-    // The endpoint that the tunnel has yet to use. The timeout starts at the next observation.
+    // The endpoint that the tunnel has yet to use. The timeout starts once it has been written.
     private @Nullable Endpoint pending;
-    private boolean pendingObserved;
+    private boolean pendingWritten;
     private long pendingUntilNanos;
 
     // The candidate on trial, and whether anything has been sent to it.
@@ -185,15 +185,20 @@ final class PeerPath {
         }
     }
 
+    /// Notes that the reconciler has set this endpoint in the device.
+    void written(Endpoint endpoint, long nowNanos) {
+        if (!pendingWritten && endpoint.equals(pending)) {
+            pendingWritten = true;
+            pendingUntilNanos = nowNanos + PENDING_NANOS;
+        }
+    }
+
     /// Takes the peer's state from the tunnel's device.
     ///
     /// @param endpoint null if it has none, or one inside the tunnel
     void observe(PeerState state, @Nullable Endpoint endpoint, Instant now, long nowNanos) {
-        if (!pendingObserved) {
-            pendingObserved = true;
-            pendingUntilNanos = nowNanos + PENDING_NANOS;
-        }
-        if (pending != null && (pending.equals(endpoint) || pendingUntilNanos - nowNanos <= 0)) {
+        if (Objects.equals(pending, endpoint)
+                || (pendingWritten && pendingUntilNanos - nowNanos <= 0)) {
             pending = null;
         }
         if (pending == null && !Objects.equals(endpoint, current)) {
@@ -332,7 +337,7 @@ final class PeerPath {
 
     private void switchTo(Endpoint endpoint, List<Endpoint> candidates, long nowNanos) {
         pending = endpoint;
-        pendingObserved = false;
+        pendingWritten = false;
         use(endpoint, nowNanos);
         startTrial(endpoint, candidates, nowNanos);
     }

@@ -197,8 +197,4 @@ final class RelayRegistrar {
         running = false;
         members.clear();
     }
-
-    boolean isRunning() {
-        return running;
-    }
 }

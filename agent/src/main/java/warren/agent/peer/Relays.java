@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import warren.agent.host.Deadlines;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
@@ -103,10 +105,8 @@ final class Relays {
 
     long dueNanos(long nowNanos) {
         return entries.values().stream()
-                .map(entry -> entry.dueNanos - nowNanos)
-                .min(Comparator.naturalOrder())
-                .map(wait -> nowNanos + wait)
-                .orElse(nowNanos + REFRESH_NANOS);
+                .mapToLong(it -> it.dueNanos)
+                .reduce(nowNanos + REFRESH_NANOS, Deadlines::earlier);
     }
 
     /// Whether this node is registered with the relay, and it still replies.
@@ -117,14 +117,9 @@ final class Relays {
 
     /// The endpoints of the usable relays.
     Map<NodeId, Endpoint> usable() {
-        Map<NodeId, Endpoint> usable = new HashMap<>();
-        entries.forEach(
-                (id, entry) -> {
-                    if (isUsable(id)) {
-                        usable.put(id, entry.at);
-                    }
-                });
-        return usable;
+        return entries.entrySet().stream()
+                .filter(it -> isUsable(it.getKey()))
+                .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().at));
     }
 
     /// The usable relays for a pair of nodes. Both compute the same order, because only a relay

@@ -325,7 +325,7 @@ public final class Attachments {
     /// link sends nothing.
     public void detachLink(String name) throws IOException {
         boolean _ = call(() -> containers.detach(name));
-        reconciler.detachedSoon();
+        reconciler.wake();
     }
 
     /// Like [#detach] for each name, with one pass per batch.

@@ -40,6 +40,8 @@ public final class KernelStep {
     private final VxlanStep vxlan;
     private final KernelComparison comparison = new KernelComparison();
 
+    private final ContainerEvents containerEvents = new ContainerEvents();
+
     // As of the last [#apply].
     private @Nullable NodeNetwork network;
     private @Nullable DesiredState desired;
@@ -52,21 +54,19 @@ public final class KernelStep {
         this.vxlan = vxlan;
     }
 
-    /// See [VxlanStep#upgrade].
-    void upgradeVxlan(Snapshot snapshot) throws IOException {
-        vxlan.upgrade(snapshot);
-    }
-
     Snapshot snapshot() throws IOException {
         return kernel.snapshot();
     }
 
     /// Handles a kernel event ahead of the full pass that follows it.
-    void changed(NetworkEvent event) {
+    ///
+    /// @return whether it is only about a container's link, so that this pass may wait
+    boolean changed(NetworkEvent event) {
         comparison.invalidate();
         if (event instanceof NetworkEvent.LinkChanged(Link link)) {
             isolate(link, new ArrayList<>()); // that pass reports a failure
         }
+        return containerEvents.includes(event);
     }
 
     /// Whether the map differs from the applied one in more than its containers.
@@ -79,8 +79,11 @@ public final class KernelStep {
                 || !network.peers().equals(peers(map));
     }
 
+    /// @param before the state at the start of the pass
     /// @param tunnel the index of the tunnel's interface
-    void apply(NetworkMap map, int tunnel, List<Finding> found) throws IOException {
+    void apply(NetworkMap map, int tunnel, Snapshot before, List<Finding> found)
+            throws IOException {
+        vxlan.upgrade(before);
         Snapshot snapshot = kernel.snapshot();
         Link link = snapshot.link(tunnel);
         if (link == null) {
@@ -96,10 +99,8 @@ public final class KernelStep {
         isolating = !FirewallStep.isolation(map).here().isEmpty();
         bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
         isolatedPorts.retainAll(
-                snapshot.links().stream()
-                        .filter(this::isBridgePort)
-                        .map(Link::index)
-                        .collect(Collectors.toSet()));
+                snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
+        containerEvents.reset(snapshot);
         snapshot.links().forEach(each -> isolate(each, found));
         network = network(map, link, snapshot);
         DesiredState next = network.desiredState();
@@ -133,16 +134,13 @@ public final class KernelStep {
     /// what they send each other there, but not frames with a VLAN tag, with which containers of
     /// isolated networks could reach each other.
     private void isolate(Link link, List<Finding> found) {
-        if (isolating
-                && isBridgePort(link)
+        if (bridge == null || link.master() != bridge.index()) {
+            isolatedPorts.remove(link.index()); // a port loses its isolation with its bridge
+        } else if (isolating
                 && !isolatedPorts.contains(link.index())
                 && apply(kernel, List.of(new Change.IsolatePort(link.index())), found)) {
             isolatedPorts.add(link.index());
         }
-    }
-
-    private boolean isBridgePort(Link link) {
-        return bridge != null && link.master() == bridge.index();
     }
 
     /// @return whether all changes succeeded

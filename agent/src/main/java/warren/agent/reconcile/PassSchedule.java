@@ -33,6 +33,7 @@ final class PassSchedule {
     private long nextCheckNanos;
     private boolean requested;
     private boolean failing;
+    private boolean hostChanged;
 
     PassSchedule(long nowNanos) {
         lastPassNanos = nowNanos - GAP_NANOS;
@@ -53,9 +54,9 @@ final class PassSchedule {
         return nextCheckNanos - nowNanos <= 0;
     }
 
-    /// Whether the last pass found a problem.
-    boolean isFailing() {
-        return failing;
+    /// Whether the last full pass succeeded, and only containers' links have changed since.
+    boolean allowsPartialPass() {
+        return !failing && !hostChanged;
     }
 
     /// When the loop must run again.
@@ -68,8 +69,10 @@ final class PassSchedule {
         requested = true;
     }
 
-    void requestFullPass(int containers) {
-        long gap = GAP_NANOS + containers * GAP_PER_CONTAINER_NANOS;
+    /// @param routine whether the event is only about a container's link
+    void kernelChanged(boolean routine, int containers) {
+        hostChanged |= !routine;
+        long gap = GAP_NANOS + (routine ? containers * GAP_PER_CONTAINER_NANOS : 0);
         nextFullNanos = Deadlines.earlier(nextFullNanos, lastFullNanos + gap);
     }
 
@@ -85,6 +88,7 @@ final class PassSchedule {
         // A first failure is often transient, such as a process that is still exiting.
         long retry = failing ? RETRY_NANOS : GAP_NANOS;
         failing = !succeeded;
+        hostChanged = false;
         lastFullNanos = nowNanos;
         nextFullNanos = nowNanos + (succeeded ? pause : retry);
         requestServed(nowNanos);

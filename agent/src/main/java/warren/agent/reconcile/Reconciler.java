@@ -96,7 +96,7 @@ public final class Reconciler {
         firewall.filter().close();
     }
 
-    /// Requests a pass after a change of the members or paths. Called from any thread.
+    /// Requests a pass after a change of the members, paths or containers. Called from any thread.
     public void wake() {
         loop.offer(
                 () -> {
@@ -109,8 +109,8 @@ public final class Reconciler {
     public void kernelChanged(NetworkEvent event) {
         loop.offer(
                 () -> {
-                    kernel.changed(event);
-                    schedule.requestFullPass(map.get().local().containers().size());
+                    schedule.kernelChanged(
+                            kernel.changed(event), map.get().local().containers().size());
                     reschedule();
                 });
     }
@@ -207,11 +207,6 @@ public final class Reconciler {
         pass(now -> firewall.reload(map.get(), now));
     }
 
-    /// The same without waiting. Called from any thread.
-    void detachedSoon() {
-        loop.offer(this::detached);
-    }
-
     private long onTimer(long nowNanos) throws IOException {
         PacketFilter filter = firewall.filter();
         if (!filter.isRulesetLoaded()) {
@@ -224,7 +219,11 @@ public final class Reconciler {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (schedule.isPassDue(nowNanos) || keyRotation.needsPass(nowNanos)) {
-            pass(this::updateTunnel);
+            pass(
+                    now -> {
+                        firewall.reload(map.get(), now);
+                        updateTunnel(now);
+                    });
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (check) {
             observePeers();
@@ -244,7 +243,7 @@ public final class Reconciler {
         HostNetwork known = underlay;
         List<Finding> found = new ArrayList<>();
         try {
-            if (known != null && !schedule.isFailing() && !isKernelOutdated()) {
+            if (known != null && schedule.allowsPartialPass() && !isKernelOutdated()) {
                 containers.settle(host.nanoTime(), found);
                 publisher.publish(known);
                 step.run(known);
@@ -263,7 +262,8 @@ public final class Reconciler {
         return firewall.isOutdated(map.get()) || kernel.isOutdated(map.get());
     }
 
-    /// The node's own claim has to spread, and a disputed key needs a handshake.
+    /// Whether to look again soon without an event: this node's first claim has yet to spread, or a
+    /// disputed key needs a handshake.
     private boolean isWaiting() {
         return map.get().local().addresses().host() == null || tunnel.isUndecided();
     }
@@ -304,15 +304,15 @@ public final class Reconciler {
         publisher.publish(now);
         updateTunnel(now);
         containers.sweep(snapshot, found);
-        kernel.upgradeVxlan(before);
-        kernel.apply(map.get(), link.index(), found);
+
+        kernel.apply(map.get(), link.index(), before, found);
     }
 
     private void updateTunnel(HostNetwork now) throws IOException {
         paths.setMembers(map.get(), now);
 
         keyRotation.advance(paths::contact, tunnel::useKey);
-        paths.keysApplied(applyPeers());
+        paths.applied(applyPeers());
         publisher.publish(now); // with the relays and the NAT that the paths have found
         schedule.requestServed(host.nanoTime());
     }

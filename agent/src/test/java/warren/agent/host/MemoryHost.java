@@ -168,8 +168,8 @@ public final class MemoryHost implements Host {
 
     @Override
     public Closeable watch(Consumer<NetworkEvent> changed) {
-        kernel.watch(() -> changed.accept(NetworkEvent.Resync.SETTINGS));
-        return () -> kernel.watch(() -> {});
+        kernel.watch(changed);
+        return () -> kernel.watch(_ -> {});
     }
 
     /// A socket of the running agent inside the tunnel.

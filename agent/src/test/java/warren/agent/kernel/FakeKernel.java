@@ -3,15 +3,18 @@ package warren.agent.kernel;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Family;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
+import warren.linux.route.NetworkEvent;
 import warren.linux.route.Route;
 import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
@@ -32,7 +35,8 @@ public final class FakeKernel implements Kernel {
     private int changes;
     private int snapshots;
     private int lastIndex;
-    private Runnable listener = () -> {};
+    private final Set<Integer> isolated = new HashSet<>();
+    private Consumer<NetworkEvent> listener = _ -> {};
 
     @Override
     public boolean hasPrivilegedSourcePorts(Link vxlan) {
@@ -45,7 +49,7 @@ public final class FakeKernel implements Kernel {
     }
 
     /// Calls `changed` after each change, like the kernel's events.
-    public void watch(Runnable changed) {
+    public void watch(Consumer<NetworkEvent> changed) {
         listener = changed;
     }
 
@@ -64,8 +68,32 @@ public final class FakeKernel implements Kernel {
                         LinkSetting.IPV4_TAG)) {
             settings.putIfAbsent(key(setting, "all"), 0);
         }
-        listener.run();
+        listener.accept(new NetworkEvent.LinkChanged(link));
         return link;
+    }
+
+    /// Adds a veth link to a bridge, as Docker does.
+    public Link addPort(String name, Link bridge) {
+        Link link =
+                new Link(
+                        ++lastIndex,
+                        name,
+                        "veth",
+                        1500,
+                        true,
+                        true,
+                        null,
+                        null,
+                        bridge.index(),
+                        0,
+                        -1);
+        links.add(link);
+        listener.accept(new NetworkEvent.LinkChanged(link));
+        return link;
+    }
+
+    public boolean isIsolated(Link port) {
+        return isolated.contains(port.index());
     }
 
     /// Removes a link with its addresses and routes, if it exists.
@@ -73,7 +101,7 @@ public final class FakeKernel implements Kernel {
         Link link = snapshot().link(name);
         if (link != null) {
             delete(link.index());
-            listener.run();
+            listener.accept(new NetworkEvent.LinkRemoved(link));
         }
     }
 
@@ -117,7 +145,7 @@ public final class FakeKernel implements Kernel {
 
     public void deleteOurRoutes() {
         routes.removeIf(route -> route.protocol() == RtnetlinkConstants.RTPROT_WARREN);
-        listener.run();
+        listener.accept(NetworkEvent.Resync.OVERFLOW);
     }
 
     /// How many changes were applied so far.
@@ -157,7 +185,7 @@ public final class FakeKernel implements Kernel {
             }
             case Change.SetLink(int index, LinkSettings wanted) -> set(index, wanted);
             case Change.DeleteLink(int index) -> delete(index);
-            case Change.IsolatePort _ -> {} // unused in tests
+            case Change.IsolatePort(int port) -> isolated.add(port);
             case Change.AddAddress(var address) -> addresses.add(address);
             case Change.DeleteAddress(var address) -> addresses.remove(address);
             case Change.AddRoute(var route) -> {
@@ -181,7 +209,7 @@ public final class FakeKernel implements Kernel {
             case Change.Set(var setting, var link, int value) ->
                     settings.put(key(setting, link), value);
         }
-        listener.run();
+        listener.accept(NetworkEvent.Resync.SETTINGS);
     }
 
     private void set(int index, LinkSettings wanted) {

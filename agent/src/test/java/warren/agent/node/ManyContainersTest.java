@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -19,11 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.container.FakeAttacher;
+import warren.agent.kernel.FakeKernel;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.LeaveRequest;
+import warren.linux.route.Link;
 
 /// Operations on all containers take a few passes and writes, not one for each container.
 @ExtendWith(FastCurves.class)
@@ -99,5 +103,59 @@ class ManyContainersTest {
         node.daemon().node().detach(new DetachRequest("new"));
         assertEquals(0, attacher.aliveChecks);
         assertEquals(before, node.rawText());
+    }
+
+    @Test
+    void onlyEventsAboutContainersWaitLongerForTheirPass() throws IOException {
+        FakeKernel kernel = node.host().kernel();
+        agents.pass(Duration.ofSeconds(5));
+        node.daemon().running().components().reconciler.passNow();
+        attacher.aliveChecks = 0; // each full pass checks every container
+        kernel.addLink("veth1", "veth", 1500, null);
+        agents.pass(Duration.ofMillis(500));
+        assertEquals(0, attacher.aliveChecks);
+        agents.pass(Duration.ofMillis(400));
+        assertEquals(COUNT, attacher.aliveChecks);
+
+        kernel.addLink("br-0123456789ab", "bridge", 1500, null);
+        agents.pass(Duration.ofMillis(150));
+        assertEquals(2 * COUNT, attacher.aliveChecks);
+    }
+
+    @Test
+    void aNewPortOfDockersBridgeIsIsolatedAtOnce() throws IOException {
+        FakeKernel kernel = node.host().kernel();
+        Link bridge = kernel.addLink(NodeNetwork.DOCKER_BRIDGE, "bridge", 1500, null);
+        Link first = kernel.addPort("veth1", bridge);
+        agents.pass(Duration.ofSeconds(5));
+        assertFalse(kernel.isIsolated(first));
+        attacher.add("/run/netns/new", COUNT);
+        String isolated = node.saved().cluster().network().separate().address() + "/24";
+        node.daemon().node().attach(new AttachRequest("new", "/run/netns/new", isolated, null));
+        assertTrue(kernel.isIsolated(first), "with the first container of an isolated network");
+        Link second = kernel.addPort("veth2", bridge);
+        agents.pass(Duration.ofMillis(1));
+        assertTrue(kernel.isIsolated(second));
+    }
+
+    @Test
+    void aContainerThatTheRulesetRejectsIsNotAttached() throws IOException {
+        attacher.add("/run/netns/new", COUNT);
+        node.host().filter().refuse("no");
+        AttachRequest request = new AttachRequest("new", "/run/netns/new", null, null);
+        assertThrows(IOException.class, () -> node.daemon().node().attach(request));
+        assertEquals(COUNT, node.daemon().status().containers().size());
+    }
+
+    @Test
+    void aBurstOfDeletedLinksLeavesTheRulesetWithoutAFullPass() throws IOException {
+        node.daemon().running().components().reconciler.passNow();
+        attacher.aliveChecks = 0;
+        for (int i = 0; i < 20; i++) {
+            node.daemon().running().components().attachments.detachLink("c" + i);
+        }
+        agents.pass(Duration.ofMillis(200));
+        assertEquals(COUNT - 20, node.host().filter().render().lines().count());
+        assertEquals(0, attacher.aliveChecks);
     }
 }

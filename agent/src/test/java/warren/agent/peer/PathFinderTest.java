@@ -173,4 +173,15 @@ class PathFinderTest {
             assertNotEquals(elsewhere, choices().get(PEER));
         }
     }
+
+    @Test
+    void aPathStaysRelayedWhenItsRelayLeaves() {
+        know(true);
+        pass(3);
+        PeerEndpoints peer = finder.peer(PEER).endpoints();
+        finder.updateTopology(
+                Topologies.of(SELF, OWN.address(), List.of(), List.of(peer)), nowNanos);
+        finder.observe(Map.of(), Instant.EPOCH, nowNanos);
+        assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
+    }
 }

@@ -300,4 +300,19 @@ class PeerPathTest {
         }
         assertTrue(full > 0);
     }
+
+    @Test
+    void aChoiceWaitsUntilItIsWrittenAndThenYieldsToRoaming() {
+        observe(null, 0, 0);
+        path.tryCandidates(List.of(FAR), Instant.EPOCH, nowNanos);
+        for (int i = 0; i < 5; i++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(1);
+            observe(NEAR, 0, 0);
+        }
+        assertEquals(FAR, path.pending());
+        path.written(FAR, nowNanos);
+        nowNanos += TimeUnit.SECONDS.toNanos(2);
+        observe(NEAR, 0, 0);
+        assertNull(path.pending());
+    }
 }
