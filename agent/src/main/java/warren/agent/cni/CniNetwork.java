@@ -25,18 +25,10 @@ import warren.net.IpAddress;
 /// Several configurations may use this plugin, and the runtime treats each as a network. So an
 /// attachment's key consists of the network name, container ID and interface name. An attachment
 /// lasts as long as its network namespace, even if its `DEL` never arrives.
-public final class CniNetwork {
+public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
     private static final Logger LOG = System.getLogger(CniNetwork.class.getName());
 
     private static final String KEY = "cni:";
-
-    private final ClusterDescriptor cluster;
-    private final Attachments attachments;
-
-    CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
-        this.cluster = cluster;
-        this.attachments = attachments;
-    }
 
     /// The common prefix of the keys of a network's containers.
     private static String prefix(CniCall call) {

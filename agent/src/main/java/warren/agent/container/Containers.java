@@ -37,7 +37,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The node's containers and their addresses, in memory and on disk. Confined to the reconcile
-/// loop, except for [#setNames].
+/// loop, except for [#setNames] and [#all].
 ///
 /// The order of writes protects addresses in a crash: an address is saved before a container gets
 /// it, and freed on disk only after the container has lost it.

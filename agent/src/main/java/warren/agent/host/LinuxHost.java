@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -199,15 +200,14 @@ public final class LinuxHost implements Host {
     public List<Finding> outdatedProcesses() {
         RelaySupervisor supervisor = relay;
         String launcher = System.getenv(Launcher.VARIABLE);
-        Finding agentProblem =
-                launcher == null
-                        ? null
-                        : new ProcessStarter(List.of(launcher), System.getenv()).agentProblem();
-        Finding tunnelProblem = tunnel.replacementProblem();
-        Finding relayProblem = supervisor == null ? null : supervisor.problem();
-        return Stream.of(agentProblem, tunnelProblem, relayProblem)
-                .flatMap(Stream::ofNullable)
-                .toList();
+        List<Finding> problems = new ArrayList<>();
+        if (launcher != null) {
+            Stream.ofNullable(new ProcessStarter(List.of(launcher), System.getenv()).agentProblem())
+                    .forEach(problems::add);
+        }
+        Stream.ofNullable(tunnel().replacementProblem()).forEach(problems::add);
+        Stream.ofNullable(supervisor == null ? null : supervisor.problem()).forEach(problems::add);
+        return problems;
     }
 
     @Override

@@ -15,19 +15,11 @@ import warren.net.IpAddress;
 /// It is bound to the node address only, so it receives nothing from the underlay. Processes and
 /// containers on this host can send to it, but not from its port, so it drops their datagrams.
 /// Gossip datagrams also carry a MAC under the key that the two nodes share.
-final class UdpGossipSocket implements GossipSocket {
+record UdpGossipSocket(DatagramChannel channel, int port) implements GossipSocket {
     private static final Logger LOG = System.getLogger(UdpGossipSocket.class.getName());
 
     /// The UDP maximum. Gossip datagrams are shorter, but diagnostic requests may be padded.
     private static final int MAX_DATAGRAM = 65535;
-
-    private final DatagramChannel channel;
-    private final int port;
-
-    private UdpGossipSocket(DatagramChannel channel, int port) {
-        this.channel = channel;
-        this.port = port;
-    }
 
     static UdpGossipSocket open(IpAddress address, int port, Receiver receiver) throws IOException {
         DatagramChannel channel;

@@ -76,10 +76,10 @@ public final class Tool {
         }
     }
 
-    /// iptables prints warnings as comments, ahead of the error.
+    /// iptables and systemctl print warnings ahead of the error.
     private static String reason(String output, int status) {
         return output.lines()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .filter(line -> !line.isBlank() && !line.matches("(#|Warning:).*"))
                 .findFirst()
                 .orElse("exit status " + status);
     }

@@ -31,7 +31,7 @@ final class DesiredPeers {
     private final KeyOwners owners;
 
     /// The peers that a new device has taken over with a keepalive, which starts their handshake
-    /// when the link comes up at the end of the pass. Empty in later passes.
+    /// when the link comes up at the end of the pass. The next full pass clears it.
     private Set<PublicKey> resuming = Set.of();
 
     DesiredPeers(TunnelKeys keys, KeyOwners owners) {

@@ -4,7 +4,6 @@ package warren.agent.reconcile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
@@ -33,15 +32,11 @@ final class ReconcileStatus {
 
     /// The problems of the last pass, or that the tunnel is still starting.
     List<Finding> problems() {
-        List<Finding> now = new ArrayList<>(problems);
-        if (now.isEmpty() && tunnel.isStarting()) {
-            now.add(
-                    ProblemCode.TUNNEL_STARTING.of(
-                            "the tunnel is starting, and traffic waits for it",
-                            "wait a few seconds"));
-        }
-
-        return now;
+        List<Finding> last = problems;
+        String starting = "the tunnel is starting, and traffic waits for it";
+        return last.isEmpty() && tunnel.isStarting()
+                ? List.of(ProblemCode.TUNNEL_STARTING.of(starting, "wait a few seconds"))
+                : last;
     }
 
     void report(List<Finding> found) {
