@@ -25,6 +25,7 @@ public final class MemoryFilter implements PacketFilter {
     private @Nullable String refusal;
 
     private Set<NftFeature> missing = Set.of();
+    private boolean open;
 
     MemoryFilter(Kernel kernel) {
         this.kernel = kernel;
@@ -33,6 +34,12 @@ public final class MemoryFilter implements PacketFilter {
     /// Simulates a kernel without these features.
     public void lack(NftFeature... features) {
         missing = Set.of(features);
+    }
+
+    /// Simulates `nft flush ruleset`, which also removes the rules of iptables-nft.
+    public void flush() {
+        remove();
+        open = false;
     }
 
     /// Makes it reject all rules from now on, or accept them again.
@@ -93,11 +100,13 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public void open(List<String> wanted) {}
+    public void open(List<String> wanted) {
+        open = true;
+    }
 
     @Override
     public boolean isOpen() {
-        return true;
+        return open;
     }
 
     @Override

@@ -3,6 +3,7 @@ package warren.agent.tunnel;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +65,7 @@ public final class FakeTunnel implements Tunnel {
     /// What [#route] found since the last change.
     private final Map<IpAddress, PublicKey> found = new HashMap<>();
 
+    private final List<PrivateKey> keyCopies = new ArrayList<>();
     private @Nullable PrivateKey privateKey;
     private @Nullable PublicKey publicKey;
     private int listenPort;
@@ -79,6 +81,11 @@ public final class FakeTunnel implements Tunnel {
     /// @param kernel gets its interface
     public FakeTunnel(@Nullable FakeKernel kernel) {
         this.kernel = kernel;
+    }
+
+    /// How many copies of the private key that [#state] returned have not been wiped.
+    public long unwipedKeys() {
+        return keyCopies.stream().filter(key -> !key.isDestroyed()).count();
     }
 
     /// Whether its device fails to start from now on.
@@ -142,11 +149,13 @@ public final class FakeTunnel implements Tunnel {
     @Override
     public DeviceState state() throws IOException {
         requireRunning();
+        PrivateKey copy = privateKey == null ? null : new PrivateKey(privateKey.toBytes());
+        keyCopies.removeIf(PrivateKey::isDestroyed);
+        if (copy != null) {
+            keyCopies.add(copy);
+        }
         return new DeviceState(
-                privateKey == null ? null : new PrivateKey(privateKey.toBytes()),
-                listenPort,
-                0,
-                peers.values().stream().map(Peer::state).toList());
+                copy, listenPort, 0, peers.values().stream().map(Peer::state).toList());
     }
 
     @Override

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+import warren.control.TrustRequest;
+
+/// What must not wait for the next periodic full pass.
+@ExtendWith(FastCurves.class)
+class PartialPassTest {
+    @AutoClose private Agents agents;
+    private Agent a;
+    private Agent b;
+
+    @BeforeEach
+    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, 1);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        a.attach();
+        b.attach();
+        agents.pass(Duration.ofSeconds(20));
+    }
+
+    @Test
+    void aFlushedRulesetAndTheHostFirewallAreRestoredWithinASecond() throws IOException {
+        String before = a.rawText();
+        restartPeriod();
+        a.host().filter().flush();
+        agents.pass(Duration.ofMillis(600));
+        assertEquals(before, a.rawText());
+        assertTrue(a.host().filter().isOpen());
+    }
+
+    @Test
+    void aPeerThatStartsToTrustTheLanMaySendByVxlan() throws IOException {
+        TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
+        a.daemon().node().trust(trust);
+        agents.pass(Duration.ofSeconds(20));
+        restartPeriod();
+        b.daemon().node().trust(trust);
+        agents.pass(Duration.ofSeconds(2));
+        assertTrue(a.text().contains("may send as b.block unencrypted"), a.text());
+    }
+
+    @Test
+    void everyCopyOfTheTunnelsKeyIsWiped() throws IOException {
+        a.daemon().node().rotateKey();
+        agents.pass(Duration.ofMinutes(1));
+        assertEquals(0, a.host().tunnel().unwipedKeys());
+    }
+
+    private void restartPeriod() throws IOException {
+        a.daemon().running().components().reconciler.passNow();
+    }
+}
