@@ -43,6 +43,7 @@ public final class MemoryNetwork {
     private final Map<NodeRecord, Boolean> verified = new HashMap<>();
     private BiPredicate<MemoryHost, MemoryHost> connected = (_, _) -> true;
     private int mtu = 1500;
+    private @Nullable MemoryHost vxlanBlocked;
     private boolean tcpBlocked;
 
     public MemoryNetwork(long seed) {
@@ -128,7 +129,7 @@ public final class MemoryNetwork {
         if (target != null
                 && (atRelay
                         || to.port() == target.tunnel().listenPort()
-                        || to.port() == VxlanDevice.PORT)
+                        || (to.port() == VxlanDevice.PORT && target != vxlanBlocked))
                 && connected.test(from, target)
                 && payload.length + PROBE_HEADERS <= mtu) {
             int port = relay ? RelayOptions.PORT : from.tunnel().listenPort();
@@ -223,5 +224,10 @@ public final class MemoryNetwork {
             throw new IOException("Connect timed out");
         }
         return inside.accept(from.nodeAddress());
+    }
+
+    /// Drops VXLAN probes to a machine, as its firewall might.
+    public void blockVxlan(MemoryHost host) {
+        vxlanBlocked = host;
     }
 }

@@ -45,6 +45,7 @@ class PartialPassTest {
 
     @Test
     void aPeerThatStartsToTrustTheLanMaySendByVxlan() throws IOException {
+        agents.network().blockVxlan(b.host()); // so that no route of a changes
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         a.daemon().node().trust(trust);
         agents.pass(Duration.ofSeconds(20));
