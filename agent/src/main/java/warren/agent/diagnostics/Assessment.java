@@ -81,7 +81,7 @@ public record Assessment(
         if (found.size() > 1
                 && silent.size() == connections.count().total()
                 && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
-                && !anyConnected) {
+                && tested.stream().noneMatch(it -> it.isConnected() || it.route() != null)) {
             // The fault is probably near this node, so do not suggest forgetting the others.
             return List.of(
                     ProblemCode.PEER_UNREACHABLE.of(

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -241,5 +243,20 @@ class AssessmentTest {
                         7_000_000_000L);
         assertEquals(new PeerCount(3, 1, 1), found.count());
         assertEquals(List.of(new SilentPeer(all.get(1), NOW.minusSeconds(7))), found.silent());
+    }
+
+    @Test
+    void aDetourThroughAVpnIsReportedWhenNoPeerAnswers() {
+        Finding detour = ProblemCode.PEER_UNREACHABLE.of("through the VPN", "check it");
+        List<PeerEvidence> tested = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            SilentPeer peer = new SilentPeer(member(i, MemberState.DEAD), NOW.minusSeconds(30));
+            Finding route = i == 0 ? detour : null;
+            tested.add(
+                    new PeerEvidence(
+                            peer, NOW, "n" + i, 51820, Set.of(), route, null, List.of(), null,
+                            null));
+        }
+        assertEquals(detour, assess(null, 0, tested).getFirst());
     }
 }
