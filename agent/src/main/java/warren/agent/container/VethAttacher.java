@@ -106,9 +106,8 @@ public final class VethAttacher implements Attacher {
     private static void requireFreeName(Rtnetlink inside, Container container) throws IOException {
         if (inside.link(container.interfaceName()) != null) {
             throw Refusal.of(
-                    "container %s already has an interface %s"
-                            .formatted(container.title(), container.interfaceName()),
-                    "choose another name with --ifname");
+                    container.netns() + " already has an interface " + container.interfaceName(),
+                    "if `warren containers` does not list it yet, choose another name with --ifname");
         }
     }
 

@@ -19,6 +19,7 @@ import warren.agent.map.PathSnapshot;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
@@ -131,7 +132,7 @@ record PathExplainer(
             // Drops at the tunnel's port are not on this path, but they contradict the step.
             steps.removeIf(step -> step.text().equals(Steps.NO_DROPS));
         }
-        String fine = (target == null ? here : target + " on " + here) + " answers its own node";
+        String fine = target == null ? here + " is this node" : target + " answers on " + here;
         boolean good = side.findings().isEmpty();
         return new Explanation(
                 good,
@@ -233,9 +234,10 @@ record PathExplainer(
         PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
         String from = answering.stream().map(Endpoint::toString).collect(Collectors.joining(", "));
+        List<HostPort> known = peer.record().content().endpoints();
         return answering.isEmpty()
                 ? Step.unknown(
-                        here, "endpoints", "no reply from " + peer.record().content().endpoints())
+                        here, "endpoints", known.isEmpty() ? "none" : "no reply from " + known)
                 : Step.good(here, "endpoints", "answers came from " + from);
     }
 }

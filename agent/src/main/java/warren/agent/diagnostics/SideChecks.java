@@ -64,7 +64,7 @@ record SideChecks(
                                     + " is attached, but does not answer its own node: the container's firewall drops packets, or its routes are wrong",
                             "check `nsenter --net="
                                     + netns
-                                    + " nft list ruleset`, and `ip route` there");
+                                    + " nft list ruleset`, and `ip route` there; reattaching restores its routes");
         }
     }
 

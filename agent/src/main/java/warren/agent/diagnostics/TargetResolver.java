@@ -121,7 +121,7 @@ record TargetResolver(
     private static RefusedException notFound(String wanted) {
         return Refusal.of(
                 "no node or container named " + wanted,
-                "run `warren peers` to list nodes, or specify a container by its" + " address");
+                "see `warren peers` and `warren containers`");
     }
 
     private Target at(IpAddress address) throws RefusedException {

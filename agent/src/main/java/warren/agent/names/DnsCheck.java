@@ -81,7 +81,7 @@ record DnsCheck(DnsListeners listeners) {
                 return failed
                         + " ("
                         + Objects.requireNonNullElse(e.getMessage(), "port unreachable")
-                        + "); a firewall in the container must allow loopback traffic and keep the nftables table warren_dns";
+                        + "); the container needs its routes, and its firewall must allow loopback traffic and keep the nftables table warren_dns";
             }
         }
         return null;

@@ -82,7 +82,7 @@ record NodeEndpoints(
         if (endpoint.isLiteral() && HostNetwork.isLocal(endpoint.address().toInetAddress())) {
             throw Refusal.of(
                     "other machines cannot reach this node at " + endpoint.host(),
-                    "use an underlay address, or omit --endpoint");
+                    "use an underlay address, or let Warren detect the endpoints");
         }
     }
 }

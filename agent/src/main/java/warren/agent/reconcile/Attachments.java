@@ -258,7 +258,9 @@ public final class Attachments {
         } catch (IllegalArgumentException _) {
             // Reported below, together with addresses of the other family.
         }
-        throw Refusal.of("not an IPv4 address or network: " + text, "as in 10.100.0.2");
+        throw Refusal.of(
+                "not an IPv4 address or network: " + text,
+                "as in 10.100.0.2; a network has no host bits");
     }
 
     private static String interfaceName(@Nullable String wanted) throws RefusedException {
@@ -266,7 +268,7 @@ public final class Attachments {
         if (!Container.isInterfaceName(name)) {
             throw Refusal.of(
                     "invalid interface name: " + name,
-                    "use letters, digits and _.-, at most 15, as in eth1");
+                    "use letters, digits and _.-, at most 15, as in eth1; lo is reserved");
         }
         return name;
     }
