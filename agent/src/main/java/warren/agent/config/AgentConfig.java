@@ -127,31 +127,21 @@ public record AgentConfig(
                         default -> withRelay(relayLimit(value));
                     };
             case "serve" -> withServed(value);
-            default -> withServices(services.with(key, value));
+            default ->
+                    with(stateDirectory, runDirectory, tunnelDirectory, services.with(key, value));
         };
     }
 
     /// The same with all files in one directory.
-    public AgentConfig under(Path directory) {
-        return new AgentConfig(
-                directory.resolve("state"),
-                directory.resolve("run"),
-                directory.resolve("tunnel"),
-                interfaceName,
-                tunnelPort,
-                joinPort,
-                trusted,
-                tunnel,
-                relayMbit,
-                served,
-                services);
+    public AgentConfig under(Path root) {
+        return with(root.resolve("state"), root.resolve("run"), root.resolve("tunnel"), services);
     }
 
-    private AgentConfig withServices(ServiceSettings changed) {
+    private AgentConfig with(Path state, Path run, Path sockets, ServiceSettings changed) {
         return new AgentConfig(
-                stateDirectory,
-                runDirectory,
-                tunnelDirectory,
+                state,
+                run,
+                sockets,
                 interfaceName,
                 tunnelPort,
                 joinPort,

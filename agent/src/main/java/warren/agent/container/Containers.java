@@ -231,15 +231,6 @@ public final class Containers {
         return container == null ? null : attacher.link(container);
     }
 
-    /// Like [#link], for a container that has just been attached.
-    public ContainerLink requireLink(Container container) throws IOException {
-        ContainerLink link = attacher.link(container);
-        if (link == null) {
-            throw new IOException("container " + container.title() + " has disappeared");
-        }
-        return link;
-    }
-
     /// Why no further container can get an address; null if one can.
     public AddressPlan.Allocation.@Nullable Refused exhaustion(Collection<Member> others) {
         return plan.exhaustion(others);
@@ -505,17 +496,12 @@ public final class Containers {
 
     /// Changes the MTU of every container.
     public void resize(int mtu) {
-        int failed = 0;
         for (Container container : attached.values()) {
             try {
                 attacher.resize(container, mtu);
-            } catch (IOException _) {
-                // Its namespace is going away; the next sweep detaches it.
-                failed++;
+            } catch (IOException e) { // its namespace is going away; the next sweep detaches it
+                LOG.log(Level.DEBUG, "container not resized reason={0}", e.getMessage());
             }
-        }
-        if (failed > 0) {
-            LOG.log(Level.DEBUG, "containers not resized count={0}", failed);
         }
     }
 

@@ -34,8 +34,8 @@ public interface Host extends InstantSource {
     /// The clock of all deadlines, like [System#nanoTime].
     long nanoTime();
 
-    /// Blocks the calling thread. Never call it on a loop.
-    void sleep(long nanos) throws InterruptedException;
+    /// Blocks the calling thread, and fails if it is interrupted. Never call it on a loop.
+    void sleep(long nanos) throws IOException;
 
     /// Blocks until a condition holds, the timeout expires or the thread is interrupted.
     ///
@@ -47,8 +47,8 @@ public interface Host extends InstantSource {
             while (!condition.getAsBoolean() && nanoTime() - start < timeoutNanos) {
                 sleep(pollNanos);
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        } catch (IOException _) {
+            // The thread stays interrupted.
         }
         return condition.getAsBoolean();
     }

@@ -71,8 +71,13 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public void sleep(long nanos) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(nanos);
+    public void sleep(long nanos) throws IOException {
+        try {
+            TimeUnit.NANOSECONDS.sleep(nanos);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent is stopping");
+        }
     }
 
     @Override

@@ -93,9 +93,14 @@ public final class Attachments {
             throws IOException {
         return call(
                 () -> {
-                    Container container = connect(name, names, netns, ifname, address);
+                    Container _ = connect(name, names, netns, ifname, address);
                     try {
-                        return containers.requireLink(container);
+                        ContainerLink link = containers.link(name);
+                        if (link == null) {
+                            throw new IOException(
+                                    "container " + names.title() + " has disappeared");
+                        }
+                        return link;
                     } catch (IOException e) {
                         boolean _ = containers.detach(name);
                         throw e;
@@ -240,7 +245,7 @@ public final class Attachments {
                     if (deadlineNanos - untilNanos < 0) {
                         throw new IOException("no address became free in time; try again");
                     }
-                    reconciler.pause(untilNanos);
+                    host.sleep(Math.max(untilNanos - host.nanoTime(), 1));
                 }
             }
         }

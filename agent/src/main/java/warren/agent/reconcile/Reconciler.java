@@ -124,16 +124,6 @@ public final class Reconciler {
         return status.problems();
     }
 
-    /// Blocks the calling thread; not for the loop.
-    void pause(long untilNanos) throws IOException {
-        try {
-            host.sleep(Math.max(untilNanos - host.nanoTime(), 1));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the agent is stopping");
-        }
-    }
-
     /// Runs a full pass now and waits for it.
     public void passNow() throws IOException {
         run(this::fullPass);
@@ -179,7 +169,7 @@ public final class Reconciler {
             if (contact.isConnected(host.instant()) || contact.isSilent(host.instant())) {
                 return;
             }
-            pause(host.nanoTime() + POLL_NANOS);
+            host.sleep(POLL_NANOS);
         }
     }
 

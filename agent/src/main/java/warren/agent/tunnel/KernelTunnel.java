@@ -74,11 +74,6 @@ public final class KernelTunnel implements Tunnel {
         interfaceName = name;
     }
 
-    @Override
-    public boolean isStarting() {
-        return false;
-    }
-
     /// Creates the interface up, so that a port conflict is reported at once.
     @Override
     public Found ensure() throws IOException {

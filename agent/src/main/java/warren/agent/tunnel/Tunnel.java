@@ -32,7 +32,9 @@ public interface Tunnel {
     void use(String interfaceName);
 
     /// Whether [#ensure()] has started a device that is not ready yet. Called on any thread.
-    boolean isStarting();
+    default boolean isStarting() {
+        return false;
+    }
 
     /// Whether an outdated device is being replaced, so that [#ensure()] should be called soon.
     default boolean isReplacing() {
