@@ -94,15 +94,12 @@ public record Assessment(
         List<Finding> all = new ArrayList<>(found);
         int untested = silent.size() - tested.size();
         if (untested > 0 && (!found.isEmpty() || tested.isEmpty() || anyConnected)) {
-            String cause =
-                    tested.isEmpty()
-                            ? untested
-                                    + (untested == 1 ? " peer does" : " peers do")
-                                    + " not answer"
-                            : "and " + untested + " more peers do not answer";
+            String some = untested == 1 ? "1 peer does" : untested + " peers do";
+            String who = tested.isEmpty() ? some : "and " + untested + " more peers do";
             all.add(
                     ProblemCode.PEER_UNREACHABLE.of(
-                            cause, "`warren peers` lists all, and `warren why NODE` tests one"));
+                            who + " not answer",
+                            "`warren peers` lists all, and `warren why NODE` tests one"));
         }
         return all;
     }
