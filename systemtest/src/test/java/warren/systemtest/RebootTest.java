@@ -52,9 +52,11 @@ final class RebootTest {
             for (String address : ADDRESSES) {
                 Await.until(
                         "each container reaches " + address,
+                        Await.TIMEOUT,
                         () ->
                                 docker.exec("web", "/usr/bin/ping", "-c1", "-W1", address).exit()
-                                        == 0);
+                                        == 0,
+                        () -> a.log() + b.log());
             }
         }
     }

@@ -189,7 +189,7 @@ final class DockerPlugin {
         return "{}";
     }
 
-    private @Nullable String keyOf(IpAddress address) throws IOException {
+    private @Nullable String keyOf(IpAddress address) {
         return attachments.reserved().entrySet().stream()
                 .filter(entry -> isKey(entry.getKey()) && entry.getValue().equals(address))
                 .map(Map.Entry::getKey)

@@ -4,9 +4,9 @@ package warren.agent.engine;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -34,8 +34,7 @@ final class DockerRecovery {
     private final OrphanTimer links = new OrphanTimer(TimeUnit.HOURS.toNanos(1));
 
     /// Must be created before the driver serves its first call.
-    DockerRecovery(DockerApi docker, Attachments attachments, Executor background)
-            throws IOException {
+    DockerRecovery(DockerApi docker, Attachments attachments, Executor background) {
         this.docker = docker;
         this.attachments = attachments;
         this.background = background;
@@ -49,24 +48,23 @@ final class DockerRecovery {
             DockerContainer.parse(container).endpoints().forEach(it -> listed.add(it.key()));
         }
         Set<String> held = DockerWatch.held(attachments);
-        free(links.due(held, listed, nowNanos));
+        Set<String> leaked = new TreeSet<>(links.due(held, listed, nowNanos));
         Set<String> linked = attachments.linked();
         held.removeIf(key -> linked.contains(key) && !inherited.contains(key));
-        free(addresses.due(held, listed, nowNanos));
-        if (!hasRun) {
-            held.retainAll(inherited);
-            held.removeAll(linked);
-            held.removeAll(listed);
-            free(held);
-            retryRestart(containers);
-            hasRun = true;
+        leaked.addAll(addresses.due(held, listed, nowNanos));
+        for (String key : held) {
+            boolean old = !hasRun && inherited.contains(key) && !listed.contains(key);
+            if (old && !attachments.isAttached(key)) {
+                leaked.add(key);
+            }
         }
-    }
-
-    private void free(Collection<String> keys) throws IOException {
-        for (String key : keys) {
+        for (String key : leaked) {
             LOG.log(Level.INFO, "leaked address released key={0}", key);
             attachments.release(key);
+        }
+        if (!hasRun) {
+            retryRestart(containers);
+            hasRun = true;
         }
     }
 

@@ -57,8 +57,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             Attachments attachments,
             Executor background,
             Runnable wakeLoop,
-            Loop.Work<Boolean> reconcileNetworks)
-            throws IOException {
+            Loop.Work<Boolean> reconcileNetworks) {
         this.docker = docker;
         this.attachments = attachments;
         this.wakeLoop = wakeLoop;
@@ -71,7 +70,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     /// The keys of the addresses that are reserved for Docker.
-    static Set<String> held(Attachments attachments) throws IOException {
+    static Set<String> held(Attachments attachments) {
         Set<String> keys = new TreeSet<>(attachments.reserved().keySet());
         keys.removeIf(key -> !DockerPlugin.isKey(key));
         return keys;
@@ -112,7 +111,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             task.run();
         }
         subscription.maintain(nowNanos);
-        if (!subscription.isConnected()) {
+        if (!subscription.isConnected() || !attachments.isReady()) { // recovery tries only once
             return nowNanos + DockerSubscription.RETRY_NANOS;
         }
         if (consistent) {

@@ -135,6 +135,11 @@ public final class Attachments {
         return null;
     }
 
+    /// Whether the tunnel has started, which attaching needs.
+    public boolean isReady() {
+        return map.get().mtu() != 0;
+    }
+
     /// Refuses until the tunnel is up.
     public void requireReady() throws IOException {
         run(this::requireTunnel);
@@ -176,7 +181,7 @@ public final class Attachments {
         return map.get().local().addresses().containers();
     }
 
-    /// The keys that have a link, including names that users chose.
+    /// The keys that had a link at the last pass, or in the last boot before the first pass.
     public Set<String> linked() {
         return map.get().local().containers().stream()
                 .map(Container::name)
@@ -296,10 +301,10 @@ public final class Attachments {
     }
 
     private void requireTunnel() throws IOException {
-        if (map.get().mtu() == 0) { // the agent has just started
+        if (!isReady()) { // the agent has just started
             reconciler.passNow();
         }
-        if (map.get().mtu() == 0) {
+        if (!isReady()) {
             List<Finding> problems = reconciler.problems();
             String reason = problems.isEmpty() ? "" : " (" + problems.getFirst().line() + ")";
             throw Refusal.of("the tunnel is not up yet" + reason, "try again");

@@ -148,4 +148,14 @@ class DockerRecoveryTest extends PluginTest {
                                         Map.of("Networks", Map.of(network, Map.of())))),
                 Set.of("warren", "blue"));
     }
+
+    @Test
+    void releasesAnAddressOfTheLastBootBeforeAPassHasNoticed() throws IOException {
+        attachments().reserve(DockerPlugin.key("web"), null);
+        attachments().handOver(DockerPlugin.key("web"), Path.of("/run/docker/netns/x"));
+        rebootWithoutTunnel();
+        docker.containers();
+        new DockerRecovery(docker, attachments(), Runnable::run).run(docker.list(), 0);
+        assertEquals(Set.of(), held());
+    }
 }

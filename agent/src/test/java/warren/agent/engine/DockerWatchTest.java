@@ -126,4 +126,18 @@ class DockerWatchTest extends PluginTest {
         pass(100);
         assertEquals(1, requests.size());
     }
+
+    @Test
+    void theOnlyRestartAttemptWaitsForTheTunnel() throws Exception {
+        rebootWithoutTunnel();
+        createWatch();
+        docker.containers(
+                """
+            {"Id":"a","State":"exited"}""");
+        connect("first");
+        assertEquals(List.of(), requests);
+        repairTunnel();
+        pass(1);
+        assertEquals(1, requests.size());
+    }
 }

@@ -39,4 +39,17 @@ public abstract class PluginTest {
     void stopAgent() throws IOException {
         agents.close();
     }
+
+    /// Reboots the machine, on which the tunnel then fails to start until [#repairTunnel].
+    protected final void rebootWithoutTunnel() throws IOException {
+        agent.powerOff();
+        agent.host().containers().reset();
+        agent.host().tunnel().setBroken(true);
+        agent.restart();
+    }
+
+    protected final void repairTunnel() {
+        agent.host().tunnel().setBroken(false);
+        agents.pass(Duration.ofSeconds(2));
+    }
 }
