@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// All system calls of Warren, through the foreign function interface.
+@SuppressWarnings("module") // warren.agent is compiled later
 module warren.linux {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
@@ -17,4 +18,10 @@ module warren.linux {
     exports warren.linux.tun;
     exports warren.linux.udp;
     exports warren.linux.wireguard;
+    exports warren.linux.bpf to
+            warren.agent;
+    exports warren.linux.conntrack to
+            warren.agent;
+    exports warren.linux.tc to
+            warren.agent;
 }

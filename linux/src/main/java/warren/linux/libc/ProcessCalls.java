@@ -2,6 +2,8 @@
 package warren.linux.libc;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /// The process and its threads: identity, signals, namespaces, mounts. Methods return the result or
 /// `-errno`. Thread-safe: no state here. `setns` and `unshare` change only the calling thread, so
@@ -21,6 +23,8 @@ public final class ProcessCalls {
     public static final long MS_SHARED = 1 << 20;
     // <linux/fs.h>
     public static final int MNT_DETACH = 2;
+
+    private static final int RLIMIT_MEMLOCK = 8;
 
     private static final SystemCall setns = SystemCall.of("setns");
     private static final SystemCall unshare = SystemCall.of("unshare");
@@ -74,6 +78,19 @@ public final class ProcessCalls {
     /// `geteuid(2)`: unsigned, and never an error.
     public static int geteuid() {
         return (int) geteuid.call();
+    }
+
+    /// `bpf(2)`.
+    public static int bpf(int command, MemorySegment attributes) {
+        return RawSyscall.BPF.call(command, Native.address(attributes), attributes.byteSize(), 0);
+    }
+
+    /// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
+    public static int unlimitLockedMemory() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment limits = arena.allocateFrom(ValueLayout.JAVA_LONG, -1, -1);
+            return SystemCall.of("setrlimit").once(RLIMIT_MEMLOCK, limits.address());
+        }
     }
 
     private static long stringOrNull(Arena arena, String string) {

@@ -7,7 +7,10 @@ enum RawSyscall {
     /// Exported since glibc 2.30.
     GETTID(186, 178),
     /// Exported since glibc 2.33.
-    MKNODAT(259, 33);
+    MKNODAT(259, 33),
+
+    /// Never exported.
+    BPF(321, 280);
 
     private static final SystemCall syscall = SystemCall.of("syscall");
 

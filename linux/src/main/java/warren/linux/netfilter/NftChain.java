@@ -23,6 +23,13 @@ public record NftChain(String family, String table, String name, @Nullable Strin
     private static final int NFTA_CHAIN_TYPE = 7;
     private static final int NFTA_HOOK_HOOKNUM = 1;
 
+    int familyNumber() {
+        return FAMILIES.keySet().stream()
+                .filter(number -> family.equals(FAMILIES.get(number)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /// Returns null for other families and for a malformed message.
     static @Nullable NftChain decode(PayloadReader in) {
         String family = FAMILIES.get(in.field8());

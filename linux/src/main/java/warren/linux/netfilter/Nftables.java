@@ -112,6 +112,16 @@ public final class Nftables implements AutoCloseable {
                 .toList();
     }
 
+    /// Whether a base chain has no rules and the policy `accept`.
+    public boolean acceptsAll(NftChain chain) throws IOException {
+        return new ChainRules(this, chain).acceptsAll();
+    }
+
+    /// The chain to which the first rule sends every packet; null if it does anything else.
+    public @Nullable String firstJump(NftChain chain) throws IOException {
+        return new ChainRules(this, chain).firstJump();
+    }
+
     /// A hash that stays the same until an `inet` table is changed or replaced; empty if there is
     /// no such table. It takes several requests: compare [#generation] before and after.
     public String fingerprint(String table) throws IOException {
@@ -133,7 +143,7 @@ public final class Nftables implements AutoCloseable {
     }
 
     /// The attributes of the response, by type.
-    private Map<Integer, byte[]> ask(
+    Map<Integer, byte[]> ask(
             String operation, int requestType, int responseType, PayloadWriter query)
             throws IOException {
         for (NetlinkMessage message :

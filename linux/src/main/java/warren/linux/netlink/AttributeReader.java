@@ -49,6 +49,16 @@ public final class AttributeReader {
         return true;
     }
 
+    /// Moves on to the next attribute of this type; false if there is none.
+    public boolean seek(int wanted) {
+        while (next()) {
+            if (type == wanted) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// The current attribute's type without `NLA_F_NESTED` and `NLA_F_NET_BYTEORDER`.
     public int type() {
         return type;

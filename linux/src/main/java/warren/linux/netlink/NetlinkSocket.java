@@ -12,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.linux.EventFd;
 import warren.linux.Fd;
@@ -121,6 +122,21 @@ public final class NetlinkSocket implements AutoCloseable {
                 request.operation(),
                 Errno.EAGAIN,
                 "changed " + DUMP_ATTEMPTS + " times while it was listed");
+    }
+
+    /// Lists objects one by one, for tables that are too large for [#dump]. Objects that change
+    /// meanwhile may be missed or repeated. The receiver must not use this socket.
+    public void scan(NetlinkRequest request, Consumer<NetlinkMessage> receiver) throws IOException {
+        lock.lock();
+        try {
+            requireOpen();
+            Response response = new Response(request.operation(), ++sequence, port);
+            response.passTo(receiver);
+            send(request, NetlinkConstants.NLM_F_DUMP, sequence);
+            var _ = collect(request.operation(), response);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Requests a list of objects, which [#receive] will return among the events. Call it once,

@@ -3,6 +3,7 @@ package warren.linux.netlink;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 
@@ -14,6 +15,7 @@ final class Response {
     private final int sequence;
     private final int port;
     private final List<NetlinkMessage> messages = new ArrayList<>();
+    private Consumer<NetlinkMessage> receiver = messages::add;
     private boolean interrupted;
     private @Nullable Malformed malformed;
 
@@ -35,6 +37,11 @@ final class Response {
             }
         }
         return false;
+    }
+
+    /// Passes further messages on instead of collecting them.
+    void passTo(Consumer<NetlinkMessage> next) {
+        receiver = next;
     }
 
     List<NetlinkMessage> messages() {
@@ -60,7 +67,7 @@ final class Response {
             case NetlinkConstants.NLMSG_OVERRUN ->
                     throw new NetlinkException(operation, Errno.ENOBUFS, "overrun");
             default -> {
-                messages.add(message);
+                receiver.accept(message);
                 return false;
             }
         }

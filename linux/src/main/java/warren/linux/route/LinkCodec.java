@@ -170,27 +170,18 @@ final class LinkCodec {
     static boolean hasPrivilegedSourcePorts(PayloadReader in) {
         in.skip(16); // struct ifinfomsg
         AttributeReader a = in.attributes();
-        if (!seek(a, RtnetlinkConstants.IFLA_LINKINFO)) {
+        if (!a.seek(RtnetlinkConstants.IFLA_LINKINFO)) {
             return false;
         }
         AttributeReader info = a.nested();
-        if (!seek(info, RtnetlinkConstants.IFLA_INFO_KIND)
+        if (!info.seek(RtnetlinkConstants.IFLA_INFO_KIND)
                 || !info.string().equals("vxlan")
-                || !seek(info, RtnetlinkConstants.IFLA_INFO_DATA)) {
+                || !info.seek(RtnetlinkConstants.IFLA_INFO_DATA)) {
             return false;
         }
         AttributeReader data = info.nested();
-        return seek(data, RtnetlinkConstants.IFLA_VXLAN_PORT_RANGE)
+        return data.seek(RtnetlinkConstants.IFLA_VXLAN_PORT_RANGE)
                 && Arrays.equals(SOURCE_PORTS, data.bytes());
-    }
-
-    private static boolean seek(AttributeReader attributes, int type) {
-        while (attributes.next()) {
-            if (attributes.type() == type) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /// The attributes of one link read so far.
@@ -219,7 +210,7 @@ final class LinkCodec {
         }
 
         private static @Nullable String kind(AttributeReader info) {
-            return seek(info, RtnetlinkConstants.IFLA_INFO_KIND) ? info.string() : null;
+            return info.seek(RtnetlinkConstants.IFLA_INFO_KIND) ? info.string() : null;
         }
 
         Link link(int index, int flags) {

@@ -32,7 +32,8 @@ public sealed interface NetworkEvent {
         OVERFLOW,
         /// An event was not understood.
         MALFORMED,
-        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed or was set up for a new link.
+        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed or was set up for a new link,
+        /// or a qdisc or filter has changed.
         SETTINGS
     }
 }

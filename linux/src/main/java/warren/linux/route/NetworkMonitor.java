@@ -33,7 +33,10 @@ public final class NetworkMonitor implements AutoCloseable {
         NEIGHBOURS(RtnetlinkConstants.RTNLGRP_NEIGH),
         /// The sysctls of links that the kernel reports ("netconf"), such as `forwarding`. Writing
         /// the value that one already has is not an event.
-        SETTINGS(RtnetlinkConstants.RTNLGRP_IPV4_NETCONF, RtnetlinkConstants.RTNLGRP_IPV6_NETCONF);
+        SETTINGS(RtnetlinkConstants.RTNLGRP_IPV4_NETCONF, RtnetlinkConstants.RTNLGRP_IPV6_NETCONF),
+
+        /// Qdiscs and filters.
+        TRAFFIC_CONTROL(RtnetlinkConstants.RTNLGRP_TC);
 
         private final int ipv4Group;
         private final int ipv6Group;
@@ -152,7 +155,12 @@ public final class NetworkMonitor implements AutoCloseable {
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourChanged::new);
             case RtnetlinkConstants.RTM_DELNEIGH ->
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourRemoved::new);
-            case RtnetlinkConstants.RTM_NEWNETCONF -> NetworkEvent.Resync.SETTINGS;
+            case RtnetlinkConstants.RTM_NEWNETCONF,
+                    RtnetlinkConstants.RTM_NEWQDISC,
+                    RtnetlinkConstants.RTM_DELQDISC,
+                    RtnetlinkConstants.RTM_NEWTFILTER,
+                    RtnetlinkConstants.RTM_DELTFILTER ->
+                    NetworkEvent.Resync.SETTINGS;
             default -> null;
         };
     }

@@ -65,6 +65,24 @@ public final class Rtnetlink implements AutoCloseable {
                 LinkCodec::decode);
     }
 
+    /// The other end of a veth pair; null if it is gone or in the same namespace.
+    public @Nullable Link peerOf(Link veth) throws IOException {
+        if (veth.peerNamespace() < 0) {
+            return null;
+        }
+        PayloadWriter query =
+                LinkCodec.query(veth.peer(), null)
+                        .u32(RtnetlinkConstants.IFLA_TARGET_NETNSID, veth.peerNamespace());
+        try {
+            return getLink("link show peer of " + veth.name(), query, LinkCodec::decode);
+        } catch (NetlinkException e) {
+            if (e.errno() == Errno.EINVAL) { // the namespace is gone
+                return null;
+            }
+            throw e;
+        }
+    }
+
     /// Whether a link is a VXLAN device that sends from ports 512 to 1023, as [NewLink.Vxlan] does.
     /// The kernel cannot change the ports of an existing device.
     public boolean hasPrivilegedSourcePorts(int index) throws IOException {

@@ -20,6 +20,10 @@ public final class RtnetlinkConstants {
     static final int RTM_NEWRULE = 32;
     static final int RTM_DELRULE = 33;
     static final int RTM_GETRULE = 34;
+    static final int RTM_NEWQDISC = 36;
+    static final int RTM_DELQDISC = 37;
+    static final int RTM_NEWTFILTER = 44;
+    static final int RTM_DELTFILTER = 45;
     static final int RTM_NEWNETCONF = 80;
 
     static final int AF_BRIDGE = 7;
@@ -37,6 +41,7 @@ public final class RtnetlinkConstants {
     static final int IFLA_IFALIAS = 20;
     static final int IFLA_NET_NS_FD = 28;
     static final int IFLA_EXT_MASK = 29;
+    static final int IFLA_TARGET_NETNSID = 46;
     static final int IFLA_LINK_NETNSID = 37;
     static final int IFLA_INFO_KIND = 1;
     static final int IFLA_INFO_DATA = 2;
@@ -89,6 +94,7 @@ public final class RtnetlinkConstants {
     static final int NTF_SELF = 1 << 1;
 
     static final int RTNLGRP_LINK = 1;
+    static final int RTNLGRP_TC = 4;
     static final int RTNLGRP_NEIGH = 3;
     static final int RTNLGRP_IPV4_IFADDR = 5;
     static final int RTNLGRP_IPV4_ROUTE = 7;

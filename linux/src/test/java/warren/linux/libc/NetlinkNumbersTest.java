@@ -26,6 +26,9 @@ final class NetlinkNumbersTest {
                     "warren.linux.netfilter.Nftables",
                     "warren.linux.netfilter.NftChain",
                     "warren.linux.netfilter.TableFingerprint",
+                    "warren.linux.netfilter.ChainRules",
+                    "warren.linux.conntrack.ConnectionTable",
+                    "warren.linux.tc.TrafficControl",
                     "warren.linux.namespace.NetworkNamespace");
 
     private static final Set<String> OUR_OWN = Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH");

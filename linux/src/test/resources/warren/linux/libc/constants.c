@@ -19,6 +19,7 @@
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
@@ -35,7 +36,7 @@ int main(void) {
     C(EFD_NONBLOCK); C(EFD_CLOEXEC); C(S_IFCHR); C(AT_FDCWD); C(RTLD_NOW);
     C(CLONE_NEWNS); C(CLONE_NEWNET);
     C(MS_NOSUID); C(MS_NODEV); C(MS_NOEXEC); C(MS_BIND); C(MS_REC);
-    C(MS_PRIVATE); C(MS_SLAVE); C(MS_SHARED); C(MNT_DETACH);
+    C(MS_PRIVATE); C(MS_SLAVE); C(MS_SHARED); C(MNT_DETACH); C(RLIMIT_MEMLOCK);
     C(IPPROTO_IP); C(IPPROTO_IPV6); C(IP_PKTINFO); C(IPV6_PKTINFO);
     C(IP_MTU_DISCOVER); C(IP_PMTUDISC_DONT); C(IPV6_MTU_DISCOVER); C(IPV6_V6ONLY); C(IPV6_RECVPKTINFO);
     C(IP_TTL); C(IP_PMTUDISC_PROBE); C(IP_PMTUDISC_OMIT); C(IPV6_UNICAST_HOPS); C(IPV6_DONTFRAG);

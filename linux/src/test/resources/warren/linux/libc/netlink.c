@@ -7,13 +7,18 @@
 #include <linux/genetlink.h>
 #include <linux/if.h>
 #include <linux/if_addr.h>
+#include <linux/if_ether.h>
 #include <linux/if_link.h>
 #include <linux/neighbour.h>
 #include <linux/netfilter.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
 #include <linux/nsfs.h>
+#include <linux/pkt_cls.h>
+#include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
 #include <linux/wireguard.h>
@@ -73,6 +78,16 @@ int main(void) {
     C(WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL); C(WGPEER_A_LAST_HANDSHAKE_TIME); C(WGPEER_A_RX_BYTES);
     C(WGPEER_A_TX_BYTES); C(WGPEER_A_ALLOWEDIPS); C(WGALLOWEDIP_A_FAMILY); C(WGALLOWEDIP_A_IPADDR);
     C(WGALLOWEDIP_A_CIDR_MASK);
+    C(RTNLGRP_TC); C(IFLA_TARGET_NETNSID); C(NFT_MSG_NEWCHAIN); C(NFTA_CHAIN_POLICY); C(NFTA_RULE_TABLE);
+    C(NFTA_EXPR_DATA); C(NFTA_IMMEDIATE_DATA); C(NFTA_DATA_VERDICT); C(NFTA_VERDICT_CHAIN); C(NF_ACCEPT);
+    C(NFNL_SUBSYS_CTNETLINK); C(IPCTNL_MSG_CT_GET); C(IPCTNL_MSG_CT_DELETE); C(CTA_TUPLE_ORIG);
+    C(CTA_TUPLE_REPLY); C(CTA_STATUS); C(CTA_ZONE); C(CTA_TUPLE_IP); C(CTA_TUPLE_PROTO); C(CTA_IP_V4_SRC);
+    C(CTA_IP_V4_DST); C(CTA_IP_V6_SRC); C(CTA_IP_V6_DST); C(CTA_PROTO_NUM); C(IPS_SRC_NAT); C(IPS_DST_NAT);
+    C(RTM_NEWQDISC); C(RTM_DELQDISC); C(RTM_GETQDISC); C(RTM_NEWTFILTER); C(RTM_DELTFILTER);
+    C(RTM_GETTFILTER); C(TCA_KIND); C(TCA_OPTIONS); C(TCA_BPF_FD); C(TCA_BPF_NAME); C(TCA_BPF_FLAGS);
+    C(TCA_BPF_FLAGS_GEN); C(TCA_BPF_ID); C(TCA_BPF_FLAG_ACT_DIRECT); C(TCA_CLS_FLAGS_SKIP_HW);
+    C(TC_H_MIN_INGRESS); C(TC_H_MIN_EGRESS); C(ETH_P_ALL);
+    printf("TC_H_CLSACT %d\nTC_H_MAJ_MASK %d\n", (int)TC_H_CLSACT, (int)TC_H_MAJ_MASK);
     /* Negative as an int: the bits that a nla_type has. */
     printf("NLA_TYPE_MASK %d\n", NLA_TYPE_MASK & 0xffff);
     return 0;

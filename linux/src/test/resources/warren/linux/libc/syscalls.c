@@ -8,5 +8,6 @@
 int main(void) {
     printf("GETTID %d\n", SYS_gettid);
     printf("MKNODAT %d\n", SYS_mknodat);
+    printf("BPF %d\n", SYS_bpf);
     return 0;
 }

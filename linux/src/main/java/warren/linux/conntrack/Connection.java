@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.conntrack;
+
+import java.nio.ByteBuffer;
+import warren.net.IpAddress;
+
+/// A conntrack entry. Immutable.
+///
+/// @param responder the source of replies, which differs from the original destination after DNAT
+/// @param initiator the destination of replies, which differs from the original source after SNAT
+/// @param key the attributes that identify it to the kernel
+public record Connection(
+        int protocol,
+        IpAddress initiator,
+        IpAddress responder,
+        boolean dnat,
+        boolean snat,
+        Key key) {
+    /// @param tuple the value of `CTA_TUPLE_ORIG`; not empty
+    public record Key(int family, ByteBuffer tuple, int zone) {}
+}

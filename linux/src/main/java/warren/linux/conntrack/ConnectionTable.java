@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.conntrack;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import warren.linux.errno.Errno;
+import warren.linux.netlink.AttributeReader;
+import warren.linux.netlink.NetlinkConstants;
+import warren.linux.netlink.NetlinkException;
+import warren.linux.netlink.NetlinkRequest;
+import warren.linux.netlink.NetlinkSocket;
+import warren.linux.netlink.PayloadReader;
+import warren.linux.netlink.PayloadWriter;
+import warren.net.IpAddress;
+
+/// Lists and deletes the tracked connections of the namespace in which it was opened. Thread-safe.
+public final class ConnectionTable implements AutoCloseable {
+    // Numbers of `include/uapi/linux/netfilter/nfnetlink_conntrack.h` and `nf_conntrack_common.h`.
+    private static final int NFNL_SUBSYS_CTNETLINK = 1;
+    private static final int IPCTNL_MSG_CT_GET = 1;
+    private static final int IPCTNL_MSG_CT_DELETE = 2;
+    private static final int CTA_TUPLE_ORIG = 1;
+    private static final int CTA_TUPLE_REPLY = 2;
+    private static final int CTA_STATUS = 3;
+    private static final int CTA_ZONE = 18;
+    private static final int CTA_TUPLE_IP = 1;
+    private static final int CTA_TUPLE_PROTO = 2;
+    private static final int CTA_IP_V4_SRC = 1;
+    private static final int CTA_IP_V4_DST = 2;
+    private static final int CTA_IP_V6_SRC = 3;
+    private static final int CTA_IP_V6_DST = 4;
+    private static final int CTA_PROTO_NUM = 1;
+    private static final int IPS_SRC_NAT = 16;
+    private static final int IPS_DST_NAT = 32;
+
+    private final NetlinkSocket socket;
+
+    private ConnectionTable(NetlinkSocket socket) {
+        this.socket = socket;
+    }
+
+    public static ConnectionTable open() throws IOException {
+        return new ConnectionTable(NetlinkSocket.open(NetlinkConstants.NETLINK_NETFILTER));
+    }
+
+    /// Reads the whole table, but keeps only the matching entries in memory.
+    public List<Connection> find(Predicate<Connection> wanted) throws IOException {
+        List<Connection> found = new ArrayList<>();
+        socket.scan(
+                request("list conntrack", IPCTNL_MSG_CT_GET, head(0)),
+                message -> {
+                    Connection connection = decode(message.payload());
+                    if (connection != null && wanted.test(connection)) {
+                        found.add(connection);
+                    }
+                });
+        return found;
+    }
+
+    /// Does nothing if the entry has expired.
+    public void delete(Connection connection) throws IOException {
+        Connection.Key key = connection.key();
+        PayloadWriter query = head(key.family()).bytes(CTA_TUPLE_ORIG, key.tuple().array());
+        if (key.zone() != 0) { // a kernel without zones refuses the attribute
+            query.big16(CTA_ZONE, key.zone());
+        }
+        try {
+            socket.execute(request("delete conntrack entry", IPCTNL_MSG_CT_DELETE, query));
+        } catch (NetlinkException e) {
+            if (e.errno() != Errno.ENOENT) {
+                throw e;
+            }
+        }
+    }
+
+    private static NetlinkRequest request(String operation, int message, PayloadWriter payload) {
+        return new NetlinkRequest(operation, NFNL_SUBSYS_CTNETLINK << 8 | message, 0, payload);
+    }
+
+    /// `struct nfgenmsg`.
+    private static PayloadWriter head(int family) {
+        return new PayloadWriter().field8(family).field8(0).field16(0);
+    }
+
+    /// Null for a malformed message.
+    static @Nullable Connection decode(PayloadReader in) {
+        int family = in.field8();
+        in.skip(3);
+        byte[] original = {};
+        Tuple reply = new Tuple();
+        int status = 0;
+        int zone = 0;
+        for (AttributeReader each = in.attributes(); each.next(); ) {
+            switch (each.type()) {
+                case CTA_TUPLE_ORIG -> original = each.bytes();
+                case CTA_TUPLE_REPLY -> reply.read(each.nested());
+                case CTA_STATUS -> status = Integer.reverseBytes(each.u32());
+                case CTA_ZONE -> zone = each.big16();
+                default -> {}
+            }
+        }
+        if (in.malformed() != null
+                || original.length == 0
+                || reply.source == null
+                || reply.destination == null) {
+            return null;
+        }
+        return new Connection(
+                reply.protocol,
+                reply.destination,
+                reply.source,
+                (status & IPS_DST_NAT) != 0,
+                (status & IPS_SRC_NAT) != 0,
+                new Connection.Key(family, ByteBuffer.wrap(original), zone));
+    }
+
+    private static final class Tuple {
+        private @Nullable IpAddress source;
+        private @Nullable IpAddress destination;
+        private int protocol;
+
+        void read(AttributeReader parts) {
+            while (parts.next()) {
+                AttributeReader fields = parts.nested();
+                if (parts.type() == CTA_TUPLE_IP) {
+                    readAddresses(fields);
+                } else if (parts.type() == CTA_TUPLE_PROTO && fields.seek(CTA_PROTO_NUM)) {
+                    protocol = fields.u8();
+                }
+            }
+        }
+
+        private void readAddresses(AttributeReader fields) {
+            while (fields.next()) {
+                switch (fields.type()) {
+                    case CTA_IP_V4_SRC, CTA_IP_V6_SRC -> source = fields.address();
+                    case CTA_IP_V4_DST, CTA_IP_V6_DST -> destination = fields.address();
+                    default -> {}
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        socket.close();
+    }
+}

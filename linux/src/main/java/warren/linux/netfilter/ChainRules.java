@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.netfilter;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.linux.netlink.AttributeReader;
+import warren.linux.netlink.NetlinkMessage;
+import warren.linux.netlink.PayloadWriter;
+
+/// Reads what the rules of one chain do.
+record ChainRules(Nftables nftables, NftChain chain) {
+    // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
+    private static final int NFT_MSG_GETCHAIN = 4;
+    private static final int NFT_MSG_NEWCHAIN = 3;
+    private static final int NFT_MSG_GETRULE = 7;
+    private static final int NFTA_CHAIN_TABLE = 1;
+    private static final int NFTA_CHAIN_NAME = 3;
+    private static final int NFTA_CHAIN_POLICY = 5;
+    private static final int NFTA_RULE_TABLE = 1;
+    private static final int NFTA_RULE_CHAIN = 2;
+    private static final int NFTA_RULE_EXPRESSIONS = 4;
+    private static final int NFTA_EXPR_NAME = 1;
+    private static final int NFTA_EXPR_DATA = 2;
+    private static final int NFTA_IMMEDIATE_DATA = 2;
+    private static final int NFTA_DATA_VERDICT = 2;
+    private static final int NFTA_VERDICT_CHAIN = 2;
+    private static final byte NF_ACCEPT = 1;
+
+    boolean acceptsAll() throws IOException {
+        PayloadWriter query =
+                head().string(NFTA_CHAIN_TABLE, chain.table())
+                        .string(NFTA_CHAIN_NAME, chain.name());
+        byte[] policy =
+                nftables.ask(
+                                "nftables chain " + chain.name(),
+                                NFT_MSG_GETCHAIN,
+                                NFT_MSG_NEWCHAIN,
+                                query)
+                        .get(NFTA_CHAIN_POLICY);
+        return Arrays.equals(policy, new byte[] {0, 0, 0, NF_ACCEPT}) && rules().isEmpty();
+    }
+
+    @Nullable String firstJump() throws IOException {
+        List<NetlinkMessage> rules = rules();
+        if (rules.isEmpty()) {
+            return null;
+        }
+        AttributeReader expressions =
+                TableFingerprint.list(Nftables.values(rules.getFirst()), NFTA_RULE_EXPRESSIONS);
+        while (expressions.next()) {
+            AttributeReader expression = expressions.nested();
+            String name = expression.seek(NFTA_EXPR_NAME) ? expression.string() : "";
+            if (!name.equals("counter")) {
+                return name.equals("immediate") ? target(expression) : null;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String target(AttributeReader expression) {
+        AttributeReader level = expression;
+        for (int type : List.of(NFTA_EXPR_DATA, NFTA_IMMEDIATE_DATA, NFTA_DATA_VERDICT)) {
+            if (!level.seek(type)) {
+                return null;
+            }
+            level = level.nested();
+        }
+        return level.seek(NFTA_VERDICT_CHAIN) ? level.string() : null;
+    }
+
+    private List<NetlinkMessage> rules() throws IOException {
+        return nftables.dump(
+                NFT_MSG_GETRULE,
+                head().string(NFTA_RULE_TABLE, chain.table())
+                        .string(NFTA_RULE_CHAIN, chain.name()));
+    }
+
+    private PayloadWriter head() {
+        return Nftables.head(chain.familyNumber());
+    }
+}
