@@ -71,6 +71,39 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>ebpf</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="to" value="${project.build.outputDirectory}/warren/agent/fastpath"/>
+                <mkdir dir="${to}"/>
+                <!-- Runs only if the source is newer. clang-tidy reads the same flags. -->
+                <apply executable="clang" dir="${project.basedir}/src/main/c" dest="${to}" failonerror="true">
+                  <arg line="@compile_flags.txt -c"/>
+                  <srcfile/>
+                  <arg value="-o"/>
+                  <targetfile/>
+                  <fileset dir="${project.basedir}/src/main/c" includes="*.c"/>
+                  <globmapper from="*.c" to="*.o"/>
+                </apply>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- A build without tests makes neither test-jars nor the laboratory, and must not ask for them. -->
     <profile>

@@ -56,6 +56,7 @@ local_names() {
             dnf:rpm) echo rpm-build ;;
             dnf:mount) echo util-linux ;;
             dnf:shellcheck) echo ShellCheck ;;
+            dnf:clang-tidy) echo clang-tools-extra ;;
             dnf:libipsec-mb[0-9]) echo intel-ipsec-mb ;;
             dnf:docker.io) echo moby-engine ;;
             *) echo "$package" ;;

@@ -119,7 +119,7 @@ end_build() { mv "$root/target/built.new" "$root/target/built"; }
 build_product() {
     local log="$root/target/build.log" started=$SECONDS
     need_jdk
-    need_commands mvn cmp find
+    need_commands mvn clang cmp find
     say "building; the first time this fetches libraries and takes a minute or two ($log)"
     begin_build
     # Without the checks of ./dev, whose compiler plugin takes two thirds of the time.

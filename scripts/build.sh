@@ -9,7 +9,7 @@ maven() { (cd "$root" && exec mvn -B "$@"); }
 
 ready() {
     need_jdk
-    need_commands mvn
+    need_commands mvn clang
     # What the launcher compiled was not checked: compile it again.
     [[ ! -e $root/target/unchecked ]] || rm -rf "$root"/*/target/classes "$root/target/unchecked"
 }
@@ -17,7 +17,7 @@ ready() {
 ready_for_tests() {
     ready
     ((EUID == 0)) || return 0
-    need_commands busybox dig ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables podman curl zsh man
+    need_commands busybox dig ethtool ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables podman curl zsh man
     has fish || want_package fish
     has wireguard-go || want_package wireguard-go
     need_docker

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Runs ShellCheck on every shell script in the checkout. Sourced by ./dev.
+# Runs ShellCheck on every shell script in the checkout, and clang-tidy on the eBPF program. Sourced by ./dev.
 
 root=${root:?}
 
@@ -13,3 +13,5 @@ shell_scripts() {
 lint_scripts() (
     cd "$root" && shell_scripts | xargs -d '\n' shellcheck --external-sources --source-path=SCRIPTDIR
 )
+
+lint_c() { clang-tidy --quiet "$root"/agent/src/main/c/*.c; }

@@ -60,6 +60,7 @@ test_module() {
 test_project() {
     local modules maven_arguments
     if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
+    if (need_commands clang-tidy); then check clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
     if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
@@ -74,6 +75,7 @@ system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
     for suite in "${debian_suites[@]:?}"; do only_with_all step "nft of $suite" nft_tests "$suite"; done
+    only_with_all step "without the fast path" normal_path_tests
     only_with_all step "Docker 20.10" docker_tests 20.10 --exclude-tag long
 }
 
@@ -97,6 +99,7 @@ other_kernels_lane() {
     for suite in "${debian_suites[@]}"; do
         [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite" --exclude-tag long
     done
+    only_with_all check "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
 }
 
 fuzz_lane() {
@@ -130,6 +133,12 @@ package_lane() {
 # only_with_all step|check NAME COMMAND...
 only_with_all() {
     if [[ $all ]] && ((EUID == 0)); then "$@"; else record skipped '' "$2" "needs --all and root"; fi
+}
+
+# The spoofing, isolation, MTU and plaintext tests, which otherwise run with the fast path.
+normal_path_tests() {
+    WARREN_TEST_SETTING='fast-path = off' \
+        run_classes "fast-path = off" systemtest GuardedOverlayTest VxlanTest PathMtuTest DockerNetworkTest
 }
 
 tunnel_tests() {

@@ -4,6 +4,10 @@ package warren.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.control.FastPathStatus;
 import warren.control.Status;
 
 /// `warren status`: this node, its cluster and its containers.
@@ -30,10 +34,11 @@ final class StatusCommand {
             if (arguments.has(CHECK)) {
                 throw new UsageException("--check and --watch cannot be combined");
             }
-            return Watch.run(console, json, out -> print(console.client().status(), json, out));
+            return Watch.run(
+                    console, json, out -> print(console, console.client().status(), json, out));
         }
         Status status = console.client().status();
-        print(status, json, console.out());
+        print(console, status, json, console.out());
         if (arguments.has(CHECK)
                 && (!status.problems().isEmpty() || status.state() != Status.State.JOINED)) {
             console.printError(
@@ -45,11 +50,25 @@ final class StatusCommand {
         return Exit.DONE;
     }
 
-    private static void print(Status status, boolean json, PrintStream out) {
-        if (json) {
+    private static void print(Console console, Status status, boolean json, PrintStream out) {
+        FastPathStatus fastPath = status.node() == null ? null : fastPath(console);
+        if (!json) {
+            StatusText.print(status, fastPath, out);
+        } else if (fastPath == null) {
             out.println(status.jsonText());
         } else {
-            StatusText.print(status, out);
+            ObjectNode all = (ObjectNode) JsonMapper.shared().readTree(status.json());
+            all.set("fastPath", JsonMapper.shared().readTree(fastPath.json()));
+            out.println(JsonMapper.shared().writeValueAsString(all));
+        }
+    }
+
+    /// Null if the agent is older than the fast path, or has just stopped.
+    private static @Nullable FastPathStatus fastPath(Console console) {
+        try {
+            return console.client().fastPath();
+        } catch (IOException _) {
+            return null;
         }
     }
 }

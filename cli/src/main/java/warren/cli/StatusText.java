@@ -3,7 +3,9 @@ package warren.cli;
 
 import java.io.PrintStream;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import warren.control.ContainerStatus;
+import warren.control.FastPathStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
 import warren.control.SecretStatus;
@@ -13,7 +15,7 @@ import warren.control.Status;
 final class StatusText {
     private StatusText() {}
 
-    static void print(Status status, PrintStream out) {
+    static void print(Status status, @Nullable FastPathStatus fastPath, PrintStream out) {
         NodeStatus node = status.node();
         if (status.state() == Status.State.FAILED) {
             out.println("This node failed to start.");
@@ -47,7 +49,7 @@ final class StatusText {
         ExplanationText.printCodes(status.findings(), out);
         if (node != null) {
             out.println();
-            printNode(status, node, out);
+            printNode(status, node, fastPath, out);
         }
     }
 
@@ -73,7 +75,8 @@ final class StatusText {
                 : epoch + ", held by " + secret.ready() + " of " + secret.alive() + " nodes";
     }
 
-    private static void printNode(Status status, NodeStatus node, PrintStream out) {
+    private static void printNode(
+            Status status, NodeStatus node, @Nullable FastPathStatus fastPath, PrintStream out) {
         KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
         facts.add("version", version(node));
@@ -85,6 +88,9 @@ final class StatusText {
             facts.add("key age", KeyCommand.age(status.key()));
         }
         facts.add("tunnel", node.tunnel());
+        if (fastPath != null) {
+            facts.add("fast path", fastPath.summary());
+        }
         facts.add("blocks", String.join(", ", node.blocks()));
         facts.add("endpoints", String.join(", ", node.endpoints()));
         SecretStatus secret = status.secret();

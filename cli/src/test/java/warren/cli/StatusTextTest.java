@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import warren.control.ContainerStatus;
+import warren.control.FastPathStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
@@ -36,6 +37,7 @@ final class StatusTextTest {
                                 StatusText.print(
                                         Status.uninitialised(
                                                 List.of("the clock was set back by 3 days")),
+                                        null,
                                         out)));
     }
 
@@ -79,13 +81,20 @@ final class StatusTextTest {
                 address     fd00::1
                 public key  qqqq=
                 tunnel      userspace
+                fast path   active for 1 container; not for web: a qdisc
                 blocks      10.100.0.64/26, 10.100.7.3/32
 
                 CONTAINER  ADDRESS
                 web        10.100.0.65
                 database   10.100.7.3
                 """,
-                printed(out -> StatusText.print(status, out)));
+                printed(
+                        out ->
+                                StatusText.print(
+                                        status,
+                                        new FastPathStatus(
+                                                "auto", true, 1, List.of("not for web: a qdisc")),
+                                        out)));
     }
 
     @Test

@@ -66,6 +66,11 @@ public final class ControlClient {
                 InvitationStatus.class, http.post("/v1/invitations/revoke", request.json(), QUICK));
     }
 
+    /// Older agents respond with 404.
+    public FastPathStatus fastPath() throws IOException {
+        return Message.read(FastPathStatus.class, http.get("/v1/fast-path", QUICK));
+    }
+
     public KeyStatus key() throws IOException {
         return Message.read(KeyStatus.class, http.get("/v1/key", QUICK));
     }

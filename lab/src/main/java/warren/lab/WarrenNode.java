@@ -18,7 +18,9 @@ import warren.control.JoinRequest;
 public final class WarrenNode {
     /// Uses the userspace tunnel even if the kernel has WireGuard, because tests kill and starve
     /// the tunnel's process. A test may write another configuration.
-    public static final String CONFIGURATION = "tunnel = userspace\n";
+    /// `WARREN_TEST_SETTING` adds a line.
+    public static final String CONFIGURATION =
+            "tunnel = userspace\n" + System.getenv().getOrDefault("WARREN_TEST_SETTING", "") + "\n";
 
     private final Machine machine;
     private String launcher;

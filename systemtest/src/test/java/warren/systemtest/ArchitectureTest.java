@@ -57,17 +57,18 @@ final class ArchitectureTest {
             agent.kernel may use problem
             agent.process may use problem
             agent.firewall may use problem kernel process
+            agent.fastpath may use kernel
             agent.container may use problem kernel store
             agent.tunnel may use problem process kernel store
             agent.migration may use store container
             agent.dns may use problem kernel firewall container
-            agent.host may use dns process kernel firewall container tunnel
+            agent.host may use dns process kernel firewall fastpath container tunnel
             agent.member may use problem store host
             agent.invitation may use problem api host store member
             agent.map may use kernel container member
             agent.peer may use problem host kernel firewall tunnel map
             agent.names may use problem config dns host kernel container member map
-            agent.reconcile may use problem config store host kernel firewall container tunnel member map peer names
+            agent.reconcile may use problem config store host kernel firewall fastpath container tunnel member map peer names
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
             agent.diagnostics may use problem host kernel firewall container tunnel member map peer names

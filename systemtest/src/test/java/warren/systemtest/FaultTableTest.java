@@ -99,7 +99,7 @@ final class FaultTableTest {
                                         !lab.a
                                                 .machine()
                                                 .sh(
-                                                        "cat %1$swg0/forwarding %1$swr*/forwarding"
+                                                        "cat %1$swg0/forwarding %1$swr??????????/forwarding"
                                                                 .formatted(settings))
                                                 .contains("0"),
                                 lab.a::log);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -11,7 +13,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.Finding;
+import warren.lab.Capture;
+import warren.lab.Docker;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
@@ -128,6 +134,61 @@ final class FirewallProductsTest {
                         "for v in ip ip6; do ${v}tables -t raw -A PREROUTING"
                                 + " -p udp --dport 51820 -j CT --notrack; done");
         applyRemedy("firewall-drops-tunnel", "ufw");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "off"})
+    void dockerAndUfwKeepTheGuaranteesWithAnyFastPathSetting(String setting) {
+        install();
+        a.machine()
+                .write(
+                        "/etc/warren/agent.conf",
+                        WarrenNode.CONFIGURATION + "fast-path = " + setting + "\n");
+        a.machine().sh("ufw allow Warren; ufw allow 4789/udp; ufw --force enable");
+        try (Docker docker = new Docker(a.machine())) {
+            docker.start();
+            b.machine().sh("ip link set eth0 mtu 1400");
+            startCluster();
+            a.container("cz", "10.100.0.4");
+            a.container("isolated", "10.100.200.2");
+            a.await(
+                    "the setting applies",
+                    agent -> agent.fastPath().containers() == (setting.equals("off") ? 0 : 3));
+            Capture plaintext = new Capture(lan, "icmp[icmptype] = icmp-echo or udp port 4789");
+            assertGuarantees();
+            assertEquals(24, plaintext.stop(_ -> true).length, "the capture holds packets");
+
+            List.of(a, b).forEach(node -> node.warren("trust", "10.9.0.0/24").orFail());
+            for (WarrenNode node : List.of(a, b)) {
+                node.await(
+                        "it uses VXLAN", agent -> agent.peers().getFirst().path().equals("vxlan"));
+            }
+            assertGuarantees();
+        }
+    }
+
+    private void assertGuarantees() {
+        a.awaitPing("ca", CB);
+        a.await(
+                "a large ping arrives in fragments",
+                _ -> a.inContainer("ca", "ping", "-c1", "-W1", "-s3000", CB).exit() == 0);
+        String echoes = "ip netns exec %s nstat -asz IcmpInEchos";
+        String before =
+                b.machine().sh(echoes.formatted("cb"))
+                        + a.machine().sh(echoes.formatted("isolated"));
+
+        a.machine().sh("ip -n ca address replace 10.100.0.4/32 dev eth0");
+        a.inContainer("ca", "ping", "-c1", "-W0.3", "-I", "10.100.0.4", CB);
+        a.machine().sh("ip -n ca address delete 10.100.0.4/32 dev eth0");
+        assertFalse(
+                a.reaches("isolated", CB)
+                        || a.reaches("ca", "10.100.200.2")
+                        || b.reaches("cb", "10.100.200.2"));
+
+        assertEquals(
+                before,
+                b.machine().sh(echoes.formatted("cb"))
+                        + a.machine().sh(echoes.formatted("isolated")));
     }
 
     @Test

@@ -312,6 +312,7 @@ final class VxlanTest {
     }
 
     /// Pings while both nodes drop IPv6 packets that match, as firewalld's `IPv6_rpfilter` does.
+    /// Like firewalld, the table has a forward chain, which turns the fast path off.
     private static boolean reachesOverIpv6(String match) {
         String filter =
                 """
@@ -321,12 +322,22 @@ final class VxlanTest {
                     icmpv6 type { nd-router-advert, nd-neighbor-solicit } accept
                     meta nfproto ipv6 %s drop
                   }
+                  chain forward {
+                    type filter hook forward priority filter + 10
+                    ct state established accept
+                  }
                 }
                 """
                         .formatted(match);
         List<Machine> both = List.of(a.machine(), b.machine());
         both.forEach(machine -> machine.runWithInput(filter, "nft", "-f", "-").orFail());
         try {
+            List.of(a, b)
+                    .forEach(
+                            node ->
+                                    node.await(
+                                            "the ruleset applies",
+                                            agent -> !agent.fastPath().active()));
             return a.inContainer("ca", "ping", "-c1", "-W3", ipv6OfCb()).exit() == 0;
         } finally {
             both.forEach(machine -> machine.sh("nft delete table inet rpfilter"));

@@ -14,6 +14,7 @@ import warren.control.DockerNetwork;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
+import warren.control.FastPathStatus;
 import warren.control.KeyStatus;
 import warren.control.LaggingNode;
 import warren.control.MatrixRequest;
@@ -39,6 +40,8 @@ public interface NodeApi {
 
     /// Creates a new cluster secret. The nodes then distribute it automatically.
     SecretStatus rotate() throws IOException;
+
+    FastPathStatus fastPath();
 
     KeyStatus key() throws IOException;
 

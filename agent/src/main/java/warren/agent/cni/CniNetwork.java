@@ -28,11 +28,9 @@ import warren.net.IpAddress;
 public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
     private static final Logger LOG = System.getLogger(CniNetwork.class.getName());
 
-    private static final String KEY = "cni:";
-
     /// The common prefix of the keys of a network's containers.
     private static String prefix(CniCall call) {
-        return KEY + call.network() + "/";
+        return Container.CNI_PREFIX + call.network() + "/";
     }
 
     private static String key(CniCall call) {
@@ -41,7 +39,10 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
 
     /// Refuses while there are containers that CNI attached.
     void requireUnused() throws IOException {
-        long count = attachments.linked().stream().filter(key -> key.startsWith(KEY)).count();
+        long count =
+                attachments.linked().stream()
+                        .filter(key -> key.startsWith(Container.CNI_PREFIX))
+                        .count();
         if (count > 0) {
             throw Refusal.of(
                     "containers are still attached through CNI: " + count,

@@ -3,6 +3,7 @@ package warren.agent.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import warren.control.text.UserText;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Settings for the services around the tunnel: DNS, Docker and key rotation. Immutable.
+/// Settings for the services around the tunnel, such as DNS, Docker and key rotation. Immutable.
 ///
 /// Not a record, so that adding a setting changes no public constructor.
 public final class ServiceSettings {
@@ -22,6 +23,7 @@ public final class ServiceSettings {
     private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String DNS_IPV6 = "dns-ipv6";
     private static final String DOCKER_SOCKET = "docker-socket";
+    private static final String FAST_PATH = "fast-path";
     private static final String KEY_ROTATION = "key-rotation";
     private static final String SECRET_ROTATION = "secret-rotation";
     private static final String METRICS = "metrics";
@@ -35,6 +37,7 @@ public final class ServiceSettings {
                             Map.entry(METRICS_PER_PEER, true),
                             Map.entry(ALLOW_OVERLAP, false),
                             Map.entry(DNS_IPV6, Ipv6Answers.AUTO),
+                            Map.entry(FAST_PATH, FastPathMode.AUTO),
                             Map.entry(KEY_ROTATION, Duration.ofDays(30)),
                             Map.entry(SECRET_ROTATION, OFF)));
 
@@ -46,6 +49,10 @@ public final class ServiceSettings {
 
     public Ipv6Answers dnsIpv6() {
         return (Ipv6Answers) Objects.requireNonNull(values.get(DNS_IPV6));
+    }
+
+    public FastPathMode fastPath() {
+        return (FastPathMode) Objects.requireNonNull(values.get(FAST_PATH));
     }
 
     /// Docker's API socket; null if the configuration does not name one.
@@ -92,7 +99,8 @@ public final class ServiceSettings {
         String word = UserText.keyword(value);
         return switch (key) {
             case ALLOW_OVERLAP, METRICS_PER_PEER -> parseSwitch(word);
-            case DNS_IPV6 -> parseIpv6Answers(word);
+            case DNS_IPV6 -> parseAutoSwitch(word, Ipv6Answers.class);
+            case FAST_PATH -> parseAutoSwitch(word, FastPathMode.class);
             case DOCKER_SOCKET -> parseSocket(value);
             case METRICS -> word.equals(OFF) ? OFF : parseEndpoint(word);
             case KEY_ROTATION, SECRET_ROTATION -> word.equals(OFF) ? OFF : parseInterval(word);
@@ -108,11 +116,9 @@ public final class ServiceSettings {
         };
     }
 
-    private static Ipv6Answers parseIpv6Answers(String value) {
+    private static <T extends Enum<T>> T parseAutoSwitch(String value, Class<T> type) {
         return switch (value) {
-            case "auto" -> Ipv6Answers.AUTO;
-            case "on" -> Ipv6Answers.ON;
-            case "off" -> Ipv6Answers.OFF;
+            case "auto", "on", "off" -> Enum.valueOf(type, value.toUpperCase(Locale.ROOT));
             default -> throw new IllegalArgumentException("expected auto, on or off");
         };
     }

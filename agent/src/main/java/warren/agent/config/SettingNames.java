@@ -17,6 +17,7 @@ final class SettingNames {
                     "tunnel",
                     "relay",
                     "serve",
+                    "fast-path",
                     "allow-overlap",
                     "dns-ipv6",
                     "docker-socket",

@@ -33,6 +33,9 @@ public record Container(
     /// The name prefix of container ends that wait on the host for an engine.
     private static final String WAITING_PREFIX = "wx";
 
+    /// Starts the names of containers that a CNI runtime attached.
+    public static final String CNI_PREFIX = "cni:";
+
     private static final int HASH_BYTES = 5;
 
     /// A CNI attachment's name combines those of a network, a container (containerd: up to 153
@@ -47,6 +50,10 @@ public record Container(
     /// its own mount namespace. Do not store it.
     public Path namespacePath() {
         return namespace == null ? SandboxPaths.resolve(netns) : netns;
+    }
+
+    public boolean isCni() {
+        return name.startsWith(CNI_PREFIX);
     }
 
     /// Whether Docker has attached it and has not yet reported its name.

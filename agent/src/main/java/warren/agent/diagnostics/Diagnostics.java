@@ -4,6 +4,7 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.TargetResolver.Target;
 import warren.agent.firewall.PacketFilter;
@@ -17,6 +18,7 @@ import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.control.Explanation;
+import warren.control.FastPathStatus;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
@@ -53,6 +55,7 @@ public final class Diagnostics implements AutoCloseable {
             PacketFilter filter,
             Names names,
             Rejoiner rejoiner,
+            Supplier<FastPathStatus> fastPath,
             int tunnelPort) {
         IpAddress own = NodeAddress.of(map.get().cluster().id(), map.get().own().id());
         this.transport = new DiagnosticTransport(host, own, this::handle);
@@ -73,7 +76,7 @@ public final class Diagnostics implements AutoCloseable {
         this.ping = new PathPing(host, map, report, client);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         this.handler = new DiagnosticHandler(host, map, checks, client, explainer, ping, matrix);
-        this.doctor = new Doctor(host, map, filter, names, client, health);
+        this.doctor = new Doctor(host, map, filter, names, client, health, fastPath);
     }
 
     public Health health() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.PacketFilter;
@@ -20,6 +21,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
+import warren.control.FastPathStatus;
 import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
@@ -38,7 +40,8 @@ record Doctor(
         PacketFilter filter,
         Names names,
         DiagnosticClient client,
-        Health health) {
+        Health health,
+        Supplier<FastPathStatus> fastPath) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
@@ -84,6 +87,8 @@ record Doctor(
             vxlan(map.get()).forEach(result -> report.addTest(here, result));
         }
         report.add(mtu(map.get()));
+        FastPathStatus fast = fastPath.get();
+        report.add(new CheckResult("fast path", fast.summary(), fast.active(), List.of()));
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
             names.check().forEach(result -> report.addTest(here, result));
         }

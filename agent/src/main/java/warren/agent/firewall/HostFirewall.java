@@ -49,6 +49,11 @@ public final class HostFirewall {
         rules = wanted;
     }
 
+    /// Whether the last [#open] succeeded, and nothing is known to have changed since.
+    boolean isOpen() {
+        return rules != null;
+    }
+
     /// Whether the rules are still installed in legacy iptables, whose changes can only be polled.
     /// If the host has such tables, this runs a process for a few milliseconds; otherwise it costs
     /// nothing.

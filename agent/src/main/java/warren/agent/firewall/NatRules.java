@@ -8,12 +8,17 @@ import warren.tunnel.relay.RelayOptions;
 final class NatRules {
     private NatRules() {}
 
-    /// Egress to external networks. A container never gets the port of the tunnel or the relay: a
+    /// Masquerades egress. A container never gets the port of the tunnel or the relay: a
     /// new peer would mistake it for this node.
+    ///
+    /// So are connections within the overlay that DNAT redirects, as to a published port. Otherwise
+    /// their replies would take the fast path, where nothing translates them back.
     static void addMasquerading(NftScript script) {
         script.add(
                 Hook.SOURCE_NAT,
                 """
+                ct status dnat oifname @wr_inside ip saddr $overlay4 masquerade
+                ct status dnat oifname @wr_inside ip6 saddr $overlay6 masquerade
                 oifname @wr_inside accept
                 ip saddr $overlay4 udp sport { $port, %1$d } masquerade to :32768-49151
                 ip6 saddr $overlay6 udp sport { $port, %1$d } masquerade to :32768-49151

@@ -16,6 +16,11 @@ public final class Netfilter implements PacketFilter {
     private final DropMonitor monitor = new DropMonitor();
     private List<String> nodeRules = List.of();
 
+    /// As of a generation of nftables; null if they are unknown.
+    private @Nullable List<String> forwardChains;
+
+    private int forwardChainsGeneration;
+
     /// @param runDirectory for state that, like the kernel's, lasts until a reboot
     public Netfilter(Path runDirectory) {
         table = new NftTable(Nft.SYSTEM, runDirectory.resolve("ruleset"));
@@ -59,6 +64,18 @@ public final class Netfilter implements PacketFilter {
     public boolean isOpen() {
         monitor.sampleIfDue(System.nanoTime());
         return firewall.isInstalledInLegacy();
+    }
+
+    @Override
+    public List<String> forwardChains() throws IOException {
+        if (!firewall.isOpen()) {
+            return List.of("iptables FORWARD");
+        }
+        if (forwardChains == null || forwardChainsGeneration != table.generation()) {
+            forwardChains = ForwardChains.find();
+            forwardChainsGeneration = table.generation();
+        }
+        return forwardChains;
     }
 
     @Override

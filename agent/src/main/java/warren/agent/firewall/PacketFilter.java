@@ -43,6 +43,10 @@ public interface PacketFilter extends AutoCloseable {
     /// be polled.
     boolean isOpen();
 
+    /// Names the host's own forward chains whose rules apply to traffic between containers. Call it
+    /// after [#open].
+    List<String> forwardChains() throws IOException;
+
     /// Reports required traffic that this host's packet filters drop. Called on any thread.
     List<Finding> drops();
 

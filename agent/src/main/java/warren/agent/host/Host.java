@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 import warren.agent.container.Attacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
+import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Conntrack;
@@ -26,6 +27,7 @@ import warren.cluster.node.RecordJudge;
 import warren.control.Finding;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The machine that a node runs on: time, threads, the network stack and sockets. Files and DNS
 /// names do not go through it; the agent uses the JDK for them. Thread-safe. The caller closes what
@@ -84,6 +86,13 @@ public interface Host extends InstantSource {
     PacketFilter openFilter(Path runDirectory);
 
     Attacher openAttacher() throws IOException;
+
+    /// See [FastPath#load].
+    FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException;
+
+    /// See [FastPath#remove].
+    @CanIgnoreReturnValue
+    boolean removeFastPath() throws IOException;
 
     /// Calls `changed` after each change of links, addresses, routes or forwarding, on any thread.
     Closeable watch(Consumer<NetworkEvent> changed) throws IOException;

@@ -28,6 +28,7 @@ import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.dns.HostResolvers;
 import warren.agent.dns.LinuxDnsListeners;
+import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
@@ -44,6 +45,7 @@ import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The real machine, seen from the network namespace of the calling thread.
 public final class LinuxHost implements Host {
@@ -108,6 +110,16 @@ public final class LinuxHost implements Host {
     @Override
     public PacketFilter openFilter(Path runDirectory) {
         return new Netfilter(runDirectory);
+    }
+
+    @Override
+    public FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException {
+        return FastPath.load(vni, ipv6);
+    }
+
+    @Override
+    public boolean removeFastPath() throws IOException {
+        return FastPath.remove();
     }
 
     @Override

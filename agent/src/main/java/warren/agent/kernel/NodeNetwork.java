@@ -64,6 +64,9 @@ public record NodeNetwork(
     /// The name prefix of the host's links to containers.
     public static final String CONTAINER_LINKS = "wr";
 
+    /// The link that exists while the fast path is on. Older releases take it for a container's.
+    public static final String FAST_PATH_LINK = CONTAINER_LINKS + "fast";
+
     /// Docker's bridge for the default route of containers whose networks provide none.
     public static final String DOCKER_BRIDGE = "docker_gwbridge";
 
@@ -229,7 +232,8 @@ public record NodeNetwork(
     public static boolean isContainerLink(Link link) {
         return Snapshot.isOurs(link)
                 && "veth".equals(link.kind())
-                && link.name().startsWith(CONTAINER_LINKS);
+                && link.name().startsWith(CONTAINER_LINKS)
+                && !link.name().equals(FAST_PATH_LINK);
     }
 
     /// The initial settings of a Warren link: the alias that marks it.

@@ -65,7 +65,7 @@ public final class VxlanDevice {
     }
 
     /// The last bits of the node address, marked as locally administered.
-    static MacAddress mac(IpAddress node) {
+    public static MacAddress mac(IpAddress node) {
         return new MacAddress((node.low() & 0xfcff_ffff_ffffL) | 0x0200_0000_0000L);
     }
 }

@@ -13,6 +13,7 @@ import warren.agent.diagnostics.Health;
 import warren.agent.diagnostics.PeerSummary;
 import warren.agent.diagnostics.StatusReport;
 import warren.agent.host.Host;
+import warren.agent.host.Loop;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
@@ -28,6 +29,7 @@ import warren.tunnel.uapi.TunnelCounters;
 /// Collects the metrics of a running node, one scrape at a time. Thread-safe.
 ///
 /// @param perPeer whether to add the series of each peer
+/// @param fastPathBytes the VXLAN traffic that bypassed its device
 public record NodeMetrics(
         Host host,
         LiveMap map,
@@ -37,7 +39,8 @@ public record NodeMetrics(
         Names names,
         Supplier<KeyStatus> key,
         boolean perPeer,
-        PathTraffic traffic) {
+        PathTraffic traffic,
+        Loop.Work<ByteCounts> fastPathBytes) {
     public synchronized Scrape scrape() throws IOException {
         Scrape scrape = new Scrape(true, health.assessWithoutWaiting().findings());
         AddressReport addresses = new AddressTable(map.get()).report(false);
@@ -89,7 +92,9 @@ public record NodeMetrics(
 
     private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
         Map<String, ByteCounts> byPath = new HashMap<>(traffic.update(peers));
-        byPath.put("vxlan", host.linkBytes(VxlanDevice.NAME));
+        byPath.put(
+                "vxlan",
+                traffic.updateVxlan(host.linkBytes(VxlanDevice.NAME)).plus(fastPathBytes.run()));
         byPath.forEach(
                 (path, bytes) -> {
                     scrape.add(Metric.WARREN_RECEIVE_BYTES_TOTAL, bytes.received(), path);

@@ -4,13 +4,14 @@ package warren.agent.metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.PeerSummary;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.map.SelectedPath;
 import warren.cluster.node.NodeId;
 import warren.net.PeerState;
 
-/// Sums WireGuard traffic by path kind. Each peer's increase since the last update counts for its
+/// Sums traffic by path kind. Each peer's increase since the last update counts for its
 /// current path, so that no total falls when a peer leaves or changes paths. Not thread-safe.
 public final class PathTraffic {
     private final Map<String, ByteCounts> totals =
@@ -19,6 +20,19 @@ public final class PathTraffic {
 
     /// The tunnel outlives the agent, so the first reading is only a baseline.
     private boolean hasBaseline;
+
+    private ByteCounts vxlan = ByteCounts.ZERO;
+    private @Nullable ByteCounts previousVxlan;
+
+    /// The VXLAN device's traffic since the first reading. It must restart with the agent, because
+    /// it is added to that of the fast path, which does.
+    public ByteCounts updateVxlan(ByteCounts device) {
+        if (previousVxlan != null) {
+            vxlan = vxlan.plus(device.since(previousVxlan));
+        }
+        previousVxlan = device;
+        return vxlan;
+    }
 
     public Map<String, ByteCounts> update(List<PeerSummary> peers) {
         Map<NodeId, ByteCounts> current = new HashMap<>();

@@ -72,8 +72,9 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         }
     }
 
-    /// Removes the routes, the VXLAN device and the firewall rules, and restores the sysctls.
+    /// Removes the fast path, routes, VXLAN device and firewall rules, and restores the sysctls.
     void clearKernel() throws IOException {
+        host.removeFastPath();
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
             List<Change> changes =

@@ -39,6 +39,7 @@ import warren.control.DockerNetwork;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
+import warren.control.FastPathStatus;
 import warren.control.KeyStatus;
 import warren.control.LaggingNode;
 import warren.control.MatrixRequest;
@@ -78,6 +79,11 @@ record NodeApiHandler(
     @Override
     public SecretStatus secret() {
         return report.secret();
+    }
+
+    @Override
+    public FastPathStatus fastPath() {
+        return reconciler.fastPath();
     }
 
     @Override

@@ -43,6 +43,7 @@ import warren.agent.peer.KeyNotices;
 import warren.agent.peer.PathLoop;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.ContainerStep;
+import warren.agent.reconcile.FastPathStep;
 import warren.agent.reconcile.FirewallStep;
 import warren.agent.reconcile.KernelStep;
 import warren.agent.reconcile.KeyRotation;
@@ -155,11 +156,13 @@ final class NodeComponents {
         var trusted = new TrustedSubnets(config.trusted(), cluster.network().prefix(), settings);
         var containerStep = new ContainerStep(containers, map, names);
         var vxlan = new VxlanStep(kernel, filter, map);
+        var fastPath = new FastPathStep(host, kernel, cluster, services.fastPath());
         var firewall =
                 new FirewallStep(
                         kernel,
                         filter,
                         vxlan,
+                        fastPath,
                         host.tunnel(),
                         () -> paths.ports(port),
                         config.served());
@@ -178,7 +181,8 @@ final class NodeComponents {
                         containerStep,
                         firewall,
                         tunnel,
-                        new KernelStep(kernel, vxlan));
+                        new KernelStep(kernel, vxlan),
+                        fastPath);
 
         attachments = new Attachments(host, map, containerStep, reconciler);
         docker =
@@ -220,7 +224,17 @@ final class NodeComponents {
                 new StatusReport(host, map, gossip, paths, secretRotator, reconciler::observePeers);
         diagnostics =
                 new Diagnostics(
-                        host, map, gossip, paths, report, health, filter, names, rejoiner, port);
+                        host,
+                        map,
+                        gossip,
+                        paths,
+                        report,
+                        health,
+                        filter,
+                        names,
+                        rejoiner,
+                        fastPath::status,
+                        port);
         metrics =
                 new NodeMetrics(
                         host,
@@ -231,7 +245,8 @@ final class NodeComponents {
                         names,
                         keyRotation::status,
                         services.metricsPerPeer(),
-                        new PathTraffic());
+                        new PathTraffic(),
+                        fastPath::vxlanBytes);
         var endpoints = new NodeEndpoints(gossip, reconciler, settings, cluster, port);
         api =
                 new NodeApiHandler(

@@ -181,7 +181,7 @@ public final class Attachments {
         return map.get().local().addresses().containers();
     }
 
-    /// The keys that had a link at the last pass, or in the last boot before the first pass.
+    /// The keys that have a link. Before the first pass, those that had one in the last boot.
     public Set<String> linked() {
         return map.get().local().containers().stream()
                 .map(Container::name)

@@ -37,6 +37,7 @@ public final class FirewallStep {
     private final Kernel kernel;
     private final PacketFilter filter;
     private final VxlanStep vxlan;
+    private final FastPathStep fastPath;
     private final Tunnel tunnel;
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
@@ -53,12 +54,14 @@ public final class FirewallStep {
             Kernel kernel,
             PacketFilter filter,
             VxlanStep vxlan,
+            FastPathStep fastPath,
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
             List<Integer> served) {
         this.kernel = kernel;
         this.filter = filter;
         this.vxlan = vxlan;
+        this.fastPath = fastPath;
         this.tunnel = tunnel;
         this.ports = ports;
         this.served = served;
@@ -72,7 +75,7 @@ public final class FirewallStep {
     ///
     /// @param trusted the trusted subnets that this node is on
     void secure(LiveMap map, Snapshot snapshot, List<IpPrefix> trusted) throws IOException {
-        vxlan.update(snapshot, trusted);
+        vxlan.update(snapshot, trusted, fastPath);
         try {
             forwarding = Forwarding.enabledByWarren(snapshot, kernel);
             conflicts = map.get().local().addresses().conflicts();
@@ -119,11 +122,15 @@ public final class FirewallStep {
     }
 
     private void openHostFirewall(HostNetwork underlay) throws IOException {
-        filter.open(
-                HostFirewall.rules(
-                        tunnel.interfaceName(),
-                        NodeNetwork.CONTAINER_LINKS,
-                        underlay.otherBridges()));
+        try {
+            filter.open(
+                    HostFirewall.rules(
+                            tunnel.interfaceName(),
+                            NodeNetwork.CONTAINER_LINKS,
+                            underlay.otherBridges()));
+        } finally {
+            fastPath.checkRules(filter);
+        }
     }
 
     /// Reloads the rules after a change of containers, or after another program has changed
@@ -143,6 +150,7 @@ public final class FirewallStep {
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
     void load(NetworkMap map) throws IOException {
+        fastPath.restrict(map);
         ClusterDescriptor cluster = map.cluster();
         filter.applyRuleset(
                 new NftRuleset(

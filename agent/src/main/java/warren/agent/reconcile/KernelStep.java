@@ -81,7 +81,8 @@ public final class KernelStep {
 
     /// @param before the state at the start of the pass
     /// @param tunnel the index of the tunnel's interface
-    void apply(NetworkMap map, int tunnel, Snapshot before, List<Finding> found)
+    /// @return the state before these changes
+    Snapshot apply(NetworkMap map, int tunnel, Snapshot before, List<Finding> found)
             throws IOException {
         vxlan.upgrade(before);
         Snapshot snapshot = kernel.snapshot();
@@ -114,6 +115,7 @@ public final class KernelStep {
                     changes.size(),
                     changes.getFirst());
         }
+        return snapshot;
     }
 
     /// Configures the host's end of one new container, and reads nothing else.

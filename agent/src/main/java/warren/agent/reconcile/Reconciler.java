@@ -23,6 +23,7 @@ import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeRecord;
+import warren.control.FastPathStatus;
 import warren.control.Finding;
 import warren.control.TrustRequest;
 import warren.linux.route.Link;
@@ -58,6 +59,7 @@ public final class Reconciler {
     private final FirewallStep firewall;
     private final TunnelStep tunnel;
     private final KernelStep kernel;
+    private final FastPathStep fastPath;
 
     /// As of the last full pass; null until the tunnel has run.
     private @Nullable HostNetwork underlay;
@@ -71,7 +73,8 @@ public final class Reconciler {
             ContainerStep containers,
             FirewallStep firewall,
             TunnelStep tunnel,
-            KernelStep kernel) {
+            KernelStep kernel,
+            FastPathStep fastPath) {
         this.host = host;
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
@@ -85,6 +88,7 @@ public final class Reconciler {
         this.firewall = firewall;
         this.tunnel = tunnel;
         this.kernel = kernel;
+        this.fastPath = fastPath;
     }
 
     public void start() {
@@ -94,6 +98,7 @@ public final class Reconciler {
     public void stop() {
         loop.stop(TIMEOUT);
         firewall.filter().close();
+        fastPath.close();
     }
 
     /// Requests a pass after a change of the members, paths or containers. Called from any thread.
@@ -124,6 +129,10 @@ public final class Reconciler {
         return status.problems();
     }
 
+    public FastPathStatus fastPath() {
+        return fastPath.status();
+    }
+
     /// Runs a full pass now and waits for it.
     public void passNow() throws IOException {
         run(this::fullPass);
@@ -137,6 +146,7 @@ public final class Reconciler {
                 () -> {
                     Snapshot now = kernel.snapshot();
                     publisher.trust(change, new HostNetwork(now));
+                    fastPath.withdrawInherited();
                     firewall.secure(map, now, publisher.trusted(new HostNetwork(now)));
                 });
     }
@@ -183,6 +193,7 @@ public final class Reconciler {
     /// @throws IOException if the ruleset does not cover it, so that it must be detached
     void attached(Container container) throws IOException {
         containers.publish();
+        fastPath.relinked(container);
         firewall.load(map.get());
         pass(
                 now -> {
@@ -249,7 +260,9 @@ public final class Reconciler {
     }
 
     private boolean isKernelOutdated() {
-        return firewall.isOutdated(map.get()) || kernel.isOutdated(map.get());
+        return firewall.isOutdated(map.get())
+                || kernel.isOutdated(map.get())
+                || fastPath.isOutdated();
     }
 
     /// Whether to look again soon without an event: this node's first claim has yet to spread, or a
@@ -260,8 +273,10 @@ public final class Reconciler {
 
     private void fullPass() {
         List<Finding> found = new ArrayList<>();
+        boolean complete = false;
         try {
             reconcile(found);
+            complete = true;
         } catch (IOException e) {
             found.add(ReconcileStatus.failure(e));
         } catch (RuntimeException e) { // the next pass starts over; until then it must be visible
@@ -271,9 +286,13 @@ public final class Reconciler {
                             "this is a bug: reconciliation failed with " + e,
                             "report it with the agent's log"));
         }
+        if (!complete) {
+            fastPath.passFailed(firewall.filter());
+        }
         containers.serveDns();
         status.report(found);
-        schedule.fullPassEnded(found.isEmpty(), isWaiting(), host.nanoTime());
+        schedule.fullPassEnded(
+                found.isEmpty(), isWaiting() || fastPath.isWaiting(), host.nanoTime());
         if (found.isEmpty() && firewall.isOutdated(map.get())) {
             schedule.requestPass();
         }
@@ -295,7 +314,8 @@ public final class Reconciler {
         updateTunnel(now);
         containers.sweep(snapshot, found);
 
-        kernel.apply(map.get(), link.index(), before, found);
+        NetworkMap applied = map.get();
+        fastPath.apply(applied, kernel.apply(applied, link.index(), before, found), link.index());
     }
 
     private void updateTunnel(HostNetwork now) throws IOException {

@@ -70,16 +70,21 @@ public final class VxlanStep {
     /// the pass.
     ///
     /// @param trusted the trusted subnets that this node is on
-    void update(Snapshot snapshot, List<IpPrefix> trusted) throws IOException {
+
+    void update(Snapshot snapshot, List<IpPrefix> trusted, FastPathStep fastPath)
+            throws IOException {
         ready = snapshot.link(VxlanDevice.NAME) != null;
         Map<NodeId, IpAddress> before = inherited == null ? remotes(snapshot) : inherited;
         inherited = before;
-        near = senders(map.update(local -> local.withVxlan(trusted, before)));
+        NetworkMap next = map.update(local -> local.withVxlan(trusted, before));
+        fastPath.restrict(next);
+        near = senders(next);
         Set<IpAddress> allowed =
                 near.stream().map(NftRuleset.VxlanSender::address).collect(Collectors.toSet());
         for (VxlanPeer peer : snapshot.peers()) {
             if (!allowed.contains(peer.remote())) {
                 kernel.apply(new Change.DeletePeer(peer));
+                fastPath.withdrawInherited();
             }
         }
     }

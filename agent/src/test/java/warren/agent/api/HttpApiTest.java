@@ -33,6 +33,7 @@ import warren.control.DockerNetwork;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.Explanation;
+import warren.control.FastPathStatus;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
@@ -232,6 +233,11 @@ class HttpApiTest {
         @Override
         public SecretStatus secret() {
             return new SecretStatus(3, 2, List.of(), List.of());
+        }
+
+        @Override
+        public FastPathStatus fastPath() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -26,6 +26,7 @@ public final class MemoryFilter implements PacketFilter {
 
     private Set<NftFeature> missing = Set.of();
     private boolean open;
+    private List<String> chains = List.of();
 
     MemoryFilter(Kernel kernel) {
         this.kernel = kernel;
@@ -40,6 +41,12 @@ public final class MemoryFilter implements PacketFilter {
     public void flush() {
         remove();
         open = false;
+    }
+
+    /// Simulates another program that adds a forward chain.
+    public void addForwardChain(String name) {
+        chains = List.of(name);
+        certain = false;
     }
 
     /// Makes it reject all rules from now on, or accept them again.
@@ -107,6 +114,11 @@ public final class MemoryFilter implements PacketFilter {
     @Override
     public boolean isOpen() {
         return open;
+    }
+
+    @Override
+    public List<String> forwardChains() {
+        return chains;
     }
 
     @Override

@@ -20,6 +20,7 @@ import warren.agent.container.Attacher;
 import warren.agent.container.FakeAttacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
+import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Change;
@@ -159,6 +160,16 @@ public final class MemoryHost implements Host {
     @Override
     public PacketFilter openFilter(Path runDirectory) {
         return filter;
+    }
+
+    @Override
+    public FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException {
+        throw new IOException("this kernel has no eBPF");
+    }
+
+    @Override
+    public boolean removeFastPath() {
+        return false;
     }
 
     @Override

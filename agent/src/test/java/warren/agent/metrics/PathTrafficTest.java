@@ -41,6 +41,15 @@ class PathTrafficTest {
                 traffic.update(List.of()));
     }
 
+    @Test
+    void vxlanStartsAtZeroAndSurvivesANewDevice() {
+        PathTraffic traffic = new PathTraffic();
+
+        assertEquals(ByteCounts.ZERO, traffic.updateVxlan(new ByteCounts(1000, 2000)));
+        assertEquals(new ByteCounts(10, 20), traffic.updateVxlan(new ByteCounts(1010, 2020)));
+        assertEquals(new ByteCounts(11, 22), traffic.updateVxlan(new ByteCounts(1, 2)));
+    }
+
     private static List<PeerSummary> peer(SelectedPath path, long bytes) {
         NodeRecord record = TestNodes.node("b", 2).own();
         Member member =

@@ -36,10 +36,16 @@ class KernelOverlayTest {
                 "the tunnel has counted the ping",
                 agent -> agent.peers().getFirst().rxBytes() >= before + PING_BYTES);
 
+        beta.await("the fast path is on", agent -> agent.fastPath().containers() == 1);
+        String routed = "nstat -asz IpForwDatagrams | awk '/Forw/ {print $2}'";
+        String routedBefore = beta.machine().sh(routed);
+        alpha.assertReaches("ca", "10.100.0.3");
+        assertEquals(routedBefore, beta.machine().sh(routed), "packets on the normal path");
         for (WarrenNode node : List.of(alpha, beta)) {
             assertEquals("kernel", node.control().status().node().tunnel());
             assertTrue(node.machine().sh("ip -j link show type wireguard").contains("\"wg0\""));
             node.awaitHealthy();
+            assertEquals("active for 1 container", node.control().fastPath().summary());
         }
     }
 

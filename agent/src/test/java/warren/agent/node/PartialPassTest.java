@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.api.NodeApi;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.TrustRequest;
@@ -53,6 +55,21 @@ class PartialPassTest {
         b.daemon().node().trust(trust);
         agents.pass(Duration.ofSeconds(2));
         assertTrue(a.text().contains("may send as b.block unencrypted"), a.text());
+    }
+
+    @Test
+    void theFastPathYieldsToANewForwardChainWithinASecond() throws IOException {
+        NodeApi node = a.daemon().node();
+        assertEquals("inactive: this kernel has no eBPF", node.fastPath().summary());
+        assertEquals(List.of(), a.daemon().status().problems());
+        restartPeriod();
+
+        a.host().filter().addForwardChain("inet own forward");
+        agents.pass(Duration.ofMillis(600));
+
+        assertEquals(
+                "inactive: it would bypass the forward rules in inet own forward",
+                node.fastPath().summary());
     }
 
     @Test

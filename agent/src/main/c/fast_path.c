@@ -1,0 +1,493 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Forwards packets between containers at tc ingress, before netfilter and routing. It never refuses a packet: whatever
+// it does not recognise as allowed takes the normal path, unchanged. See docs/adr/0026-an-ebpf-fast-path.md.
+//
+// The loader links only maps, so there are no global variables or function calls. No helper here is GPL-only.
+#include <linux/bpf.h>
+#include <linux/errno.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <linux/in.h>
+#include <linux/ip.h>
+#include <linux/ipv6.h>
+#include <linux/pkt_cls.h>
+#include <linux/tcp.h>
+#include <linux/udp.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+#define SECTION(name) __attribute__((section(name), used))
+#define INLINE static inline __attribute__((always_inline))
+#define NET16(value) __builtin_bswap16(value) // between host and network order; the target is little-endian
+#define NET32(value) __builtin_bswap32(value)
+#define HELPER(type, name, ...) static type (*const bpf_##name)(__VA_ARGS__) = (void *)BPF_FUNC_##name
+
+typedef struct __sk_buff skb_t;
+
+HELPER(void *, map_lookup_elem, void *map, const void *key);
+HELPER(long, skb_load_bytes, skb_t *skb, __u32 offset, void *to, __u32 length);
+HELPER(long, skb_store_bytes, skb_t *skb, __u32 offset, const void *from, __u32 length, __u64 flags);
+HELPER(long, l4_csum_replace, skb_t *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
+HELPER(long, skb_adjust_room, skb_t *skb, __s32 difference, __u32 mode, __u64 flags);
+HELPER(long, skb_change_head, skb_t *skb, __u32 length, __u64 flags);
+HELPER(long, skb_change_proto, skb_t *skb, __be16 protocol, __u64 flags);
+HELPER(__u32, get_hash_recalc, skb_t *skb);
+HELPER(__u32, get_prandom_u32, void);
+HELPER(int, redirect, __u32 ifindex, __u64 flags);
+HELPER(int, redirect_peer, __u32 ifindex, __u64 flags);
+HELPER(int, redirect_neigh, __u32 ifindex, struct bpf_redir_neigh *next_hop, int size, __u64 flags);
+
+enum {
+    NORMAL_PATH = TC_ACT_UNSPEC, // unlike TC_ACT_OK, this also runs later filters
+    FAMILY_IPV4 = 2,
+    FRAGMENT_BITS = 0x3fff,
+    IPV6_MINIMUM_MTU = 1280,
+    ECN_BITS = 3,
+    FRAGMENTATION_NEEDED = 0x0304, // ICMP type and code
+    MSS_OPTION = 0x0204,           // TCP option kind and length
+    VXLAN_PORT = 4789,
+    VXLAN_FLAGS = 0x08000000,
+    FIRST_SOURCE_PORT = 512,
+    UNPRIVILEGED_PORT = 1024,
+    // Flags of bpf_skb_adjust_room that older headers lack.
+    ENCAP_L2_ETH = 1 << 6,
+    DECAP_L4_UDP = 1 << 10,
+};
+
+// Maps. The agent writes these structures in Destination.java and FastPath.java.
+
+enum kind { NORMAL, CONTAINER, TUNNEL, VXLAN };
+
+struct prefix {
+    __u32 length;
+    __be32 address;
+};
+
+struct destination {
+    __u32 kind;
+    __u32 link; // the container's veth on the host, or the tunnel
+    __u32 mtu;
+    __u32 first; // for a container: the addresses of its network, in host order
+    __u32 last;
+    __u32 lan; // for a peer that may use VXLAN: the underlay link and addresses; otherwise 0
+    __be32 local;
+    __be32 remote;
+    __u8 to_mac[ETH_ALEN]; // of frames to this destination
+    __u8 from_mac[ETH_ALEN];
+};
+
+struct settings {
+    __be32 vni;     // as in the VXLAN header
+    __be32 ipv6[3]; // a container's IPv6 address is this prefix and its IPv4 address
+    __u32 modern;   // whether wr_probe succeeded
+};
+
+struct byte_counts {
+    __u64 received;
+    __u64 sent;
+};
+
+struct map {
+    __u32 type;
+    __u32 key_size;
+    __u32 value_size;
+    __u32 max_entries;
+    __u32 flags;
+};
+
+SECTION("maps")
+struct map destinations = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct prefix), sizeof(struct destination), 1 << 17,
+                           BPF_F_NO_PREALLOC};
+SECTION("maps") struct map settings = {BPF_MAP_TYPE_ARRAY, sizeof(__u32), sizeof(struct settings), 1, 0};
+SECTION("maps") struct map vxlan_bytes = {BPF_MAP_TYPE_PERCPU_ARRAY, sizeof(__u32), sizeof(struct byte_counts), 1, 0};
+// Holds the marker link. The kernel empties this map when that link is deleted, which turns the fast path off.
+SECTION("maps") struct map marker = {BPF_MAP_TYPE_DEVMAP, sizeof(__u32), sizeof(__u32), 1, 0};
+
+INLINE void *only_entry(struct map *map) {
+    __u32 key = 0;
+    return bpf_map_lookup_elem(map, &key);
+}
+
+// Returns NULL for an address that takes the normal path.
+INLINE const struct destination *lookup(__be32 address) {
+    struct prefix key = {32, address};
+    const struct destination *found = bpf_map_lookup_elem(&destinations, &key);
+    return found && found->kind != NORMAL ? found : NULL;
+}
+
+// Parsing. Headers are copied, because they may lie outside the linear part of the buffer.
+
+struct packet {
+    __u32 offset; // of the IP header
+    __u32 length;
+    __u32 header;  // the length of the IP header
+    __u32 segment; // the length on the wire, after segmentation offload
+    __be32 source; // the last 32 bits for IPv6
+    __be32 destination;
+    __be16 ethertype;
+    __be16 checksum;
+    __u16 mss; // 0 unless this is a SYN with that option
+    __u8 protocol;
+    __u8 ttl;
+    __u8 ecn;
+    const struct destination *from;
+    const struct destination *to;
+};
+
+// What VXLAN inserts between the outer Ethernet header and the inner IP header, and two bytes of padding.
+struct encapsulation {
+    struct iphdr ip;
+    struct udphdr udp;
+    __be32 flags;
+    __be32 vni;
+    struct ethhdr ethernet;
+};
+
+enum { OVERHEAD = offsetof(struct encapsulation, ethernet) + ETH_HLEN };
+
+INLINE __u16 fold(__u32 sum) {
+    sum = (sum & 0xffff) + (sum >> 16);
+    return sum + (sum >> 16);
+}
+
+// Zero for a valid header.
+INLINE __u16 checksum(const struct iphdr *ip) {
+    __u16 words[sizeof *ip / 2];
+    __builtin_memcpy(words, ip, sizeof words);
+    __u32 sum = 0;
+#pragma unroll
+    for (__u32 i = 0; i < sizeof words / 2; i++) {
+        sum += words[i];
+    }
+    return ~fold(sum);
+}
+
+// Whether the header is valid, has no options, and describes a whole datagram of exactly this length.
+INLINE bool is_plain(const struct iphdr *ip, __u32 length) {
+    return ip->version == 4 && ip->ihl == 5 && NET16(ip->tot_len) == length &&
+           !(NET16(ip->frag_off) & FRAGMENT_BITS) && checksum(ip) == 0;
+}
+
+INLINE bool parse_ipv4(skb_t *skb, struct packet *packet) {
+    struct iphdr ip;
+    if (bpf_skb_load_bytes(skb, packet->offset, &ip, sizeof ip) || !is_plain(&ip, packet->length)) {
+        return false;
+    }
+    packet->header = sizeof ip;
+    packet->source = ip.saddr;
+    packet->destination = ip.daddr;
+    packet->checksum = ip.check;
+    packet->protocol = ip.protocol;
+    packet->ttl = ip.ttl;
+    packet->ecn = ip.tos & ECN_BITS;
+    return true;
+}
+
+INLINE bool in_overlay(const __be32 *address, const struct settings *cluster) {
+    return address[0] == cluster->ipv6[0] && address[1] == cluster->ipv6[1] && address[2] == cluster->ipv6[2];
+}
+
+INLINE bool parse_ipv6(skb_t *skb, struct packet *packet) {
+    const struct settings *cluster = only_entry(&settings);
+    struct ipv6hdr ip;
+    if (!cluster || bpf_skb_load_bytes(skb, packet->offset, &ip, sizeof ip)) {
+        return false;
+    }
+    packet->header = sizeof ip;
+    packet->source = ip.saddr.in6_u.u6_addr32[3];
+    packet->destination = ip.daddr.in6_u.u6_addr32[3];
+    packet->protocol = ip.nexthdr;
+    packet->ttl = ip.hop_limit;
+    packet->ecn = (ip.flow_lbl[0] >> 4) & ECN_BITS;
+    return ip.version == 6 && NET16(ip.payload_len) + sizeof ip == packet->length &&
+           in_overlay(ip.saddr.in6_u.u6_addr32, cluster) && in_overlay(ip.daddr.in6_u.u6_addr32, cluster);
+}
+
+// Common stacks put the MSS first. A SYN with other options there is left to the ruleset to clamp.
+INLINE bool parse_tcp(skb_t *skb, struct packet *packet) {
+    __u32 offset = packet->offset + packet->header;
+    struct tcphdr tcp;
+    if (bpf_skb_load_bytes(skb, offset, &tcp, sizeof tcp)) {
+        return false;
+    }
+    __u32 length = tcp.doff * 4;
+    if (length < sizeof tcp || packet->header + length > packet->length) {
+        return false;
+    }
+    if (skb->gso_size) {
+        packet->segment = packet->header + length + skb->gso_size;
+    }
+    if (!tcp.syn || tcp.rst || length == sizeof tcp) {
+        return true;
+    }
+    __be16 option[2];
+    if (bpf_skb_load_bytes(skb, offset + sizeof tcp, option, sizeof option)) {
+        return false;
+    }
+    packet->mss = NET16(option[1]);
+    return option[0] == NET16(MSS_OPTION);
+}
+
+// The ruleset drops forged VXLAN packets, wherever they come from.
+INLINE bool parse_udp(skb_t *skb, struct packet *packet) {
+    struct udphdr udp;
+    if (skb->gso_size) {
+        packet->segment = packet->header + sizeof udp + skb->gso_size;
+    }
+    return !bpf_skb_load_bytes(skb, packet->offset + packet->header, &udp, sizeof udp) &&
+           udp.dest != NET16(VXLAN_PORT);
+}
+
+// The ruleset also drops forged "fragmentation needed" messages.
+INLINE bool parse_icmp(skb_t *skb, const struct packet *packet) {
+    __be16 header[4];
+    return !skb->gso_size && !bpf_skb_load_bytes(skb, packet->offset + packet->header, header, sizeof header) &&
+           header[0] != NET16(FRAGMENTATION_NEEDED);
+}
+
+// Fragments take the normal path, because conntrack reassembles them and so needs all of them.
+INLINE bool parse(skb_t *skb, struct packet *packet) {
+    packet->length = skb->len - packet->offset;
+    packet->segment = packet->length;
+    bool ipv4 = packet->ethertype == NET16(ETH_P_IP);
+    if (ipv4 ? !parse_ipv4(skb, packet) : packet->ethertype != NET16(ETH_P_IPV6) || !parse_ipv6(skb, packet)) {
+        return false;
+    }
+    switch (packet->protocol) {
+    case IPPROTO_TCP:
+        return parse_tcp(skb, packet);
+    case IPPROTO_UDP:
+        return parse_udp(skb, packet);
+    default:
+        return packet->protocol == (ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6) && parse_icmp(skb, packet);
+    }
+}
+
+// Checks that all three programs share.
+
+INLINE bool is_for_this_link(const skb_t *skb) { return skb->pkt_type == PACKET_HOST && !skb->vlan_present; }
+
+// Parses the packet and finds both ends. The caller checks that it came from its source's link.
+INLINE bool route(skb_t *skb, struct packet *packet) {
+    if (!only_entry(&marker) || !parse(skb, packet) || packet->ttl <= 1) {
+        return false;
+    }
+    packet->to = lookup(packet->destination);
+    if (!packet->to || packet->segment > packet->to->mtu) {
+        return false;
+    }
+    packet->from = lookup(packet->source);
+    return packet->from != NULL;
+}
+
+INLINE bool is_on_network_of(const struct destination *container, __be32 address) {
+    return container->kind == CONTAINER && NET32(address) >= container->first && NET32(address) <= container->last;
+}
+
+// Rewriting. These functions return false only if memory runs out.
+
+INLINE bool decrement_ttl(skb_t *skb, const struct packet *packet) {
+    if (packet->ethertype == NET16(ETH_P_IPV6)) {
+        __u8 limit = packet->ttl - 1;
+        __u32 offset = packet->offset + offsetof(struct ipv6hdr, hop_limit);
+        return !bpf_skb_store_bytes(skb, offset, &limit, sizeof limit, BPF_F_RECOMPUTE_CSUM);
+    }
+    __u32 sum = packet->checksum + NET16(0x0100);
+    struct {
+        __u8 ttl;
+        __u8 protocol;
+        __be16 checksum;
+    } fields = {packet->ttl - 1, packet->protocol, sum + (sum >= 0xffff)};
+    return !bpf_skb_store_bytes(skb, packet->offset + offsetof(struct iphdr, ttl), &fields, sizeof fields, 0);
+}
+
+// As the ruleset does: to the smaller MTU of the two directions.
+INLINE bool clamp_mss(skb_t *skb, const struct packet *packet) {
+    __u32 mtu = packet->to->mtu < packet->from->mtu ? packet->to->mtu : packet->from->mtu;
+    if (packet->ethertype == NET16(ETH_P_IPV6) && mtu < IPV6_MINIMUM_MTU) {
+        mtu = IPV6_MINIMUM_MTU;
+    }
+    __u16 limit = mtu - packet->header - sizeof(struct tcphdr);
+    if (packet->mss <= limit) {
+        return true;
+    }
+    __u32 tcp = packet->offset + packet->header;
+    __be16 mss = NET16(limit);
+    return !bpf_skb_store_bytes(skb, tcp + sizeof(struct tcphdr) + 2, &mss, sizeof mss, 0) &&
+           !bpf_l4_csum_replace(skb, tcp + offsetof(struct tcphdr, check), NET16(packet->mss), mss, sizeof mss);
+}
+
+INLINE bool rewrite(skb_t *skb, const struct packet *packet) {
+    return decrement_ttl(skb, packet) && clamp_mss(skb, packet);
+}
+
+INLINE void fill_ethernet(struct ethhdr *ethernet, const struct packet *packet) {
+    __builtin_memcpy(ethernet->h_dest, packet->to->to_mac, ETH_ALEN);
+    __builtin_memcpy(ethernet->h_source, packet->to->from_mac, ETH_ALEN);
+    ethernet->h_proto = packet->ethertype;
+}
+
+// For a packet that has room for an Ethernet header.
+INLINE bool prepare_delivery(skb_t *skb, struct packet *packet) {
+    struct ethhdr ethernet;
+    fill_ethernet(&ethernet, packet);
+    packet->offset = ETH_HLEN;
+    return rewrite(skb, packet) && !bpf_skb_store_bytes(skb, 0, &ethernet, sizeof ethernet, 0);
+}
+
+// Moves the packet straight to the ingress of its container's interface.
+INLINE int deliver(skb_t *skb, struct packet *packet) {
+    return prepare_delivery(skb, packet) ? bpf_redirect_peer(packet->to->link, 0) : TC_ACT_SHOT;
+}
+
+// VXLAN (RFC 7348), as the kernel's driver sends it.
+
+// Fails without a change if the packet is already encapsulated.
+INLINE bool make_room(skb_t *skb) {
+    return !bpf_skb_adjust_room(skb, OVERHEAD, BPF_ADJ_ROOM_MAC,
+                                BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP |
+                                    ENCAP_L2_ETH | BPF_F_ADJ_ROOM_ENCAP_L2(ETH_HLEN));
+}
+
+INLINE int encapsulate(skb_t *skb, struct packet *packet) {
+    const struct settings *cluster = only_entry(&settings);
+    struct byte_counts *bytes = only_entry(&vxlan_bytes);
+    __u32 length = packet->length + OVERHEAD;
+    __u32 hash = bpf_get_hash_recalc(skb);
+    if (!cluster || !bytes || length > 0xffff || !make_room(skb)) {
+        return NORMAL_PATH;
+    }
+    struct encapsulation outer;
+    __builtin_memset(&outer, 0, sizeof outer);
+    outer.ip.version = 4;
+    outer.ip.ihl = 5;
+    outer.ip.tos = packet->ecn == ECN_BITS ? 2 : packet->ecn; // CE becomes ECT(0): RFC 3168 section 9.1.1
+    outer.ip.tot_len = NET16(length);
+    outer.ip.id = bpf_get_prandom_u32();
+    outer.ip.ttl = IPDEFTTL;
+    outer.ip.protocol = IPPROTO_UDP;
+    outer.ip.saddr = packet->to->local;
+    outer.ip.daddr = packet->to->remote;
+    outer.ip.check = checksum(&outer.ip);
+    outer.udp.source = NET16(FIRST_SOURCE_PORT + hash % (UNPRIVILEGED_PORT - FIRST_SOURCE_PORT));
+    outer.udp.dest = NET16(VXLAN_PORT);
+    outer.udp.len = NET16(length - sizeof outer.ip);
+    outer.flags = NET32(VXLAN_FLAGS);
+    outer.vni = cluster->vni;
+    fill_ethernet(&outer.ethernet, packet);
+    packet->offset += OVERHEAD;
+    if (!rewrite(skb, packet) || bpf_skb_store_bytes(skb, ETH_HLEN, &outer, OVERHEAD, BPF_F_RECOMPUTE_CSUM)) {
+        return TC_ACT_SHOT;
+    }
+    bytes->sent += packet->length;
+    struct bpf_redir_neigh next_hop;
+    __builtin_memset(&next_hop, 0, sizeof next_hop);
+    next_hop.nh_family = FAMILY_IPV4;
+    next_hop.ipv4_nh = packet->to->remote;
+    return bpf_redirect_neigh(packet->to->lan, &next_hop, sizeof next_hop, 0);
+}
+
+// Whether the headers are those of this cluster's VXLAN device. Only root can send from its ports.
+INLINE bool is_our_vxlan(const struct encapsulation *outer, __u32 length) {
+    if (outer->ip.protocol != IPPROTO_UDP || outer->udp.dest != NET16(VXLAN_PORT)) {
+        return false;
+    }
+    const struct settings *cluster = only_entry(&settings);
+    return cluster && outer->vni == cluster->vni && outer->flags == NET32(VXLAN_FLAGS) &&
+           is_plain(&outer->ip, length) && NET16(outer->udp.source) < UNPRIVILEGED_PORT &&
+           NET16(outer->udp.len) == length - sizeof outer->ip && outer->udp.check == 0;
+}
+
+INLINE bool same_mac(const __u8 *one, const __u8 *other) {
+    __u8 difference = 0;
+#pragma unroll
+    for (int i = 0; i < ETH_ALEN; i++) {
+        difference |= one[i] ^ other[i];
+    }
+    return difference == 0;
+}
+
+// Whether the packet came from the node that owns its inner source address, on the link that leads there.
+INLINE bool is_from(const struct destination *peer, const skb_t *skb, const struct encapsulation *outer) {
+    return peer->lan == skb->ifindex && outer->ip.saddr == peer->remote && outer->ip.daddr == peer->local &&
+           same_mac(outer->ethernet.h_dest, peer->from_mac) && same_mac(outer->ethernet.h_source, peer->to_mac);
+}
+
+INLINE int decapsulate(skb_t *skb, struct packet *packet) {
+    int excess = OVERHEAD;
+    if (packet->ethertype == NET16(ETH_P_IPV6)) {
+        // Before Linux 6.3, only this helper can change the buffer's protocol. It inserts 20 bytes.
+        if (bpf_skb_change_proto(skb, NET16(ETH_P_IPV6), 0)) {
+            return NORMAL_PATH;
+        }
+        excess += sizeof(struct ipv6hdr) - sizeof(struct iphdr);
+    }
+    // Only the newest kernels can also clear the tunnel's offload type.
+    long error = bpf_skb_adjust_room(skb, -excess, BPF_ADJ_ROOM_MAC, BPF_F_ADJ_ROOM_FIXED_GSO | DECAP_L4_UDP);
+    if (error == -EINVAL) {
+        error = bpf_skb_adjust_room(skb, -excess, BPF_ADJ_ROOM_MAC, BPF_F_ADJ_ROOM_FIXED_GSO);
+    }
+    if (error) {
+        return excess == OVERHEAD ? NORMAL_PATH : TC_ACT_SHOT;
+    }
+    struct byte_counts *bytes = only_entry(&vxlan_bytes);
+    if (bytes) {
+        bytes->received += packet->length;
+    }
+    return deliver(skb, packet);
+}
+
+// The programs.
+
+SECTION("wr_container") int from_container(skb_t *skb) {
+    struct packet packet = {.offset = ETH_HLEN, .ethertype = skb->protocol};
+    if (!is_for_this_link(skb) || !route(skb, &packet) || packet.from->link != skb->ifindex ||
+        !is_on_network_of(packet.from, packet.destination) || packet.source == packet.destination) {
+        return NORMAL_PATH;
+    }
+    switch (packet.to->kind) {
+    case CONTAINER:
+        return deliver(skb, &packet);
+    case TUNNEL:
+        return rewrite(skb, &packet) ? bpf_redirect(packet.to->link, 0) : TC_ACT_SHOT;
+    default:
+        return encapsulate(skb, &packet);
+    }
+}
+
+// WireGuard has checked that the sender owns the source address.
+SECTION("wr_tunnel") int from_tunnel(skb_t *skb) {
+    struct packet packet = {.ethertype = skb->protocol};
+    if (!route(skb, &packet) || packet.from->link != skb->ifindex || !is_on_network_of(packet.to, packet.source) ||
+        bpf_skb_change_head(skb, ETH_HLEN, 0)) {
+        return NORMAL_PATH;
+    }
+    const struct settings *cluster = only_entry(&settings);
+    if (cluster && cluster->modern) {
+        return deliver(skb, &packet);
+    }
+    // Before Linux 5.13, bpf_redirect_peer may miss the added header (fixed in commit 84316ca4e100).
+    return prepare_delivery(skb, &packet) ? bpf_redirect_neigh(packet.to->link, NULL, 0, 0) : TC_ACT_SHOT;
+}
+
+SECTION("wr_lan") int from_lan(skb_t *skb) {
+    struct encapsulation outer;
+    if (skb->protocol != NET16(ETH_P_IP) || !is_for_this_link(skb) ||
+        bpf_skb_load_bytes(skb, ETH_HLEN, &outer, OVERHEAD) || !is_our_vxlan(&outer, skb->len - ETH_HLEN)) {
+        return NORMAL_PATH;
+    }
+    struct packet packet = {.offset = ETH_HLEN + OVERHEAD, .ethertype = outer.ethernet.h_proto};
+    if (!route(skb, &packet) || !is_from(packet.from, skb, &outer) || !is_on_network_of(packet.to, packet.source)) {
+        return NORMAL_PATH;
+    }
+    // Most kernels cannot clear the tunnel's offload type, and then fail to split a batch of UDP datagrams.
+    if (skb->gso_size && packet.protocol != IPPROTO_TCP) {
+        return NORMAL_PATH;
+    }
+    __u8 ecn = outer.ip.tos & ECN_BITS; // the driver passes a congestion mark on: RFC 6040
+    return ecn == 0 || ecn == packet.ecn ? decapsulate(skb, &packet) : NORMAL_PATH;
+}
+
+// Never attached. Given any IPv4 packet, returns 1 if the kernel can encapsulate it: Linux 5.13.
+SECTION("wr_probe") int probe(skb_t *skb) { return make_room(skb); }

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.ByteCounts;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.linux.bpf.BpfMap;
+import warren.linux.bpf.BpfObject;
+import warren.linux.bpf.BpfProgram;
+import warren.linux.bpf.LoadedObject;
+import warren.linux.errno.Errno;
+import warren.linux.netlink.NetlinkException;
+import warren.linux.route.Link;
+import warren.linux.route.MacAddress;
+import warren.linux.route.NewLink;
+import warren.linux.route.Rtnetlink;
+import warren.linux.tc.TrafficControl;
+import warren.net.IpPrefix;
+
+/// The fast path's programs and maps in the kernel. Each agent loads its own, and replaces those of
+/// its predecessor link by link. Confined to the reconcile loop, except for [#vxlanBytes].
+///
+/// The programs forward only while the marker link [NodeNetwork#FAST_PATH_LINK] exists. Releases
+/// without a fast path delete it as a stray container link, so stale maps do nothing after a
+/// downgrade.
+public final class FastPath implements AutoCloseable {
+    /// The program for a kind of link.
+    public enum Hook {
+        CONTAINER,
+        TUNNEL,
+        LAN
+    }
+
+    private static final String MARKER_PEER = "wxfast";
+    private static final byte[] ONLY_KEY = new byte[4];
+
+    private final LoadedObject object;
+    private final Rtnetlink links;
+    private final TrafficControl tc;
+    private final DestinationTable destinations;
+    private boolean supportsVxlan;
+
+    @GuardedBy("this")
+    private boolean closed;
+
+    private FastPath(LoadedObject object, Rtnetlink links, TrafficControl tc) {
+        this.object = object;
+        this.links = links;
+        this.tc = tc;
+        this.destinations = new DestinationTable(new Trie(object.map("destinations")));
+    }
+
+    /// Loads the programs, without attaching them.
+    ///
+    /// @param ipv6 the prefix of containers' IPv6 addresses
+    /// @throws IOException if the kernel lacks a feature, or this process a privilege
+    public static FastPath load(int vni, IpPrefix ipv6) throws IOException {
+        Deque<Runnable> undo = new ArrayDeque<>();
+        try {
+            LoadedObject object = LoadedObject.load(BpfObject.parse(objectFile()));
+            undo.push(object::close);
+            Rtnetlink links = Rtnetlink.open();
+            undo.push(links::close);
+            TrafficControl tc = TrafficControl.open();
+            undo.push(tc::close);
+
+            FastPath loaded = new FastPath(object, links, tc);
+            byte[] ipv4Frame = ByteBuffer.allocate(64).putShort(12, (short) 0x0800).array();
+            loaded.supportsVxlan = object.program("wr_probe").test(ipv4Frame) == 1;
+            ByteBuffer settings =
+                    ByteBuffer.allocate(20).putInt(vni << 8).put(ipv6.address().toBytes(), 0, 12);
+            object.map("settings")
+                    .put(ONLY_KEY, settings.putInt(loaded.supportsVxlan ? 1 : 0).array());
+            return loaded;
+        } catch (IOException e) {
+            undo.forEach(Runnable::run);
+            throw e;
+        }
+    }
+
+    static byte[] objectFile() throws IOException {
+        try (InputStream file = FastPath.class.getResourceAsStream("fast_path.o")) {
+            return Objects.requireNonNull(file, "the build compiles fast_path.c").readAllBytes();
+        }
+    }
+
+    /// Whether the kernel lets programs encapsulate Ethernet frames.
+    public boolean supportsVxlan() {
+        return supportsVxlan;
+    }
+
+    public DestinationTable destinations() {
+        return destinations;
+    }
+
+    public Filters filters() throws IOException {
+        return new Filters(tc);
+    }
+
+    /// The Ethernet address inside a container; null while its interface is not there.
+    public @Nullable MacAddress containerMac(Link hostEnd) throws IOException {
+        Link inside = links.peerOf(hostEnd);
+        return inside == null ? null : inside.address();
+    }
+
+    /// Attaches the programs to exactly these links, and turns them on.
+    public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {
+        Map<Integer, BpfProgram> programs = new HashMap<>();
+        hooks.forEach(
+                (link, hook) ->
+                        programs.put(
+                                link,
+                                object.program("wr_" + hook.name().toLowerCase(Locale.ROOT))));
+        Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
+        if (marker != null) { // first, so that a replaced program hands over without a gap
+            useMarker(marker);
+        }
+        present.set(programs);
+        if (marker == null) { // last, so that all links start together
+            NewLink.Peer peer = new NewLink.Peer(MARKER_PEER, null, null, null);
+            useMarker(
+                    links.linkAdd(
+                            new NewLink.Veth(
+                                    NodeNetwork.FAST_PATH_LINK, NodeNetwork.marked(), peer)));
+        }
+    }
+
+    private void useMarker(Link marker) throws IOException {
+        if (!Snapshot.isOurs(marker)) { // an agent was killed while it created the link
+            links.linkSet(marker.index(), NodeNetwork.marked());
+        }
+        object.map("marker").put(ONLY_KEY, littleEndian(4).putInt(marker.index()).array());
+    }
+
+    /// Stops this agent's programs until the next [#attach]. Unlike [#remove], it opens nothing.
+    public void turnOff() throws IOException {
+        object.map("marker").delete(ONLY_KEY);
+    }
+
+    /// Turns off the programs of this agent or of an earlier one, and then detaches them.
+    ///
+    /// @return whether they were on
+    @CanIgnoreReturnValue
+    public static boolean remove() throws IOException {
+        try (Rtnetlink links = Rtnetlink.open();
+                TrafficControl tc = TrafficControl.open()) {
+            Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
+            boolean wasOn = marker != null && links.linkDelete(marker.index());
+            try {
+                new Filters(tc).set(Map.of());
+            } catch (NetlinkException e) {
+                if (e.errno() != Errno.EOPNOTSUPP) { // a kernel without traffic control
+                    throw e;
+                }
+            }
+            return wasOn;
+        }
+    }
+
+    /// The bytes of IP packets that the programs have sent and received by VXLAN.
+    public synchronized ByteCounts vxlanBytes() throws IOException {
+        if (closed) {
+            throw new IOException("the agent is stopping");
+        }
+        long[] sums = object.map("vxlan_bytes").sum(ONLY_KEY);
+        return new ByteCounts(sums[0], sums[1]);
+    }
+
+    /// Attached programs keep forwarding.
+    @Override
+    public synchronized void close() {
+        closed = true;
+        tc.close();
+        links.close();
+        object.close();
+    }
+
+    private static ByteBuffer littleEndian(int size) {
+        return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private record Trie(BpfMap map) implements DestinationTable.Store {
+        @Override
+        public void put(IpPrefix prefix, Destination destination) throws IOException {
+            map.put(key(prefix), destination.encode());
+        }
+
+        @Override
+        public void delete(IpPrefix prefix) throws IOException {
+            map.delete(key(prefix));
+        }
+
+        private static byte[] key(IpPrefix prefix) {
+            return littleEndian(8).putInt(prefix.length()).put(prefix.address().toBytes()).array();
+        }
+    }
+}

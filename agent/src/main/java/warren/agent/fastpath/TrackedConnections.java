@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.ConnectionTable;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// The conntrack entries between overlay addresses that matter when traffic changes paths. A kernel
+/// without ctnetlink is treated as having none.
+///
+/// @param overlay the prefixes of the overlay network
+public record TrackedConnections(List<IpPrefix> overlay) {
+    private static final Logger LOG = System.getLogger(TrackedConnections.class.getName());
+    private static final int TCP = 6;
+
+    /// The ends of connections whose replies only conntrack can translate back. The ruleset
+    /// masquerades such connections, but earlier releases did not.
+    public List<IpAddress> translated() {
+        try (ConnectionTable table = ConnectionTable.open()) {
+            return table.find(it -> it.dnat() && !it.snat() && isInside(it)).stream()
+                    .flatMap(it -> Stream.of(it.initiator(), it.responder()))
+                    .toList();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot read conntrack reason={0}", e.getMessage());
+            return List.of();
+        }
+    }
+
+    /// Makes conntrack pick up the TCP connections of these addresses again. It has missed their
+    /// packets on the fast path, and would call the next ones invalid, which firewalls drop.
+    public void forget(Predicate<IpAddress> moved) {
+        try (ConnectionTable table = ConnectionTable.open()) {
+            for (Connection each : table.find(it -> isStale(it, moved))) {
+                table.delete(each);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot update conntrack reason={0}", e.getMessage());
+        }
+    }
+
+    private boolean isStale(Connection connection, Predicate<IpAddress> moved) {
+        return connection.protocol() == TCP
+                && !connection.dnat()
+                && !connection.snat()
+                && isInside(connection)
+                && (moved.test(connection.initiator()) || moved.test(connection.responder()));
+    }
+
+    private boolean isInside(Connection connection) {
+        return overlay.stream()
+                .anyMatch(
+                        it ->
+                                it.contains(connection.initiator())
+                                        && it.contains(connection.responder()));
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.config.FastPathMode;
+import warren.agent.kernel.ByteCounts;
+
+/// When the fast path runs, and what it leaves in a real kernel.
+@Tag("root")
+class FastPathStepTest {
+    private static final String LOCAL = "10.100.4.2";
+    private static final String REMOTE = "10.100.8.2";
+    private static final String CHAIN =
+            "nft 'table %s { chain %s { type filter hook forward priority 0; %s }; }'";
+
+    private final RandomPackets packets = new RandomPackets(1, false);
+
+    @TempDir Path directory;
+    @AutoClose private WiredNode node;
+
+    @Test
+    void yieldsToEachChainThatFiltersContainers() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        Map<String, String> chains =
+                Map.of(
+                        "inet own forward",
+                        "tcp dport 9 drop;",
+                        "ip6 own closed",
+                        "policy drop;",
+                        "ip mangle FORWARD",
+                        "meta mark set 1;");
+        for (var chain : chains.entrySet()) {
+            String table = chain.getKey().replaceFirst(" \\S+$", "");
+            node.sh(CHAIN.formatted(table, chain.getKey().replaceAll(".* ", ""), chain.getValue()));
+            node.pass();
+            assertEquals(
+                    "inactive: it would bypass the forward rules in " + chain.getKey(),
+                    node.fastPath.status().summary());
+            assertEquals("", node.sh("(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true"));
+
+            node.sh("nft delete table " + table);
+            node.pass();
+            assertFast(true);
+        }
+    }
+
+    @Test
+    void ignoresChainsThatDoNot() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh(CHAIN.formatted("inet filter", "forward", ""));
+        node.sh(CHAIN.formatted("ip docker-bridges", "filter-FORWARD", "oifname docker0 drop;"));
+        node.sh(
+                "iptables-nft -P FORWARD DROP; iptables-nft -A FORWARD -m conntrack --ctstate INVALID -j DROP");
+        node.pass();
+
+        assertFast(true);
+    }
+
+    @Test
+    void onIgnoresAllChains() throws IOException {
+        node = new WiredNode(FastPathMode.ON, directory);
+        node.sh(CHAIN.formatted("inet own", "forward", "policy drop;"));
+        node.pass();
+
+        assertFast(true);
+    }
+
+    @Test
+    void aQdiscOrFilterKeepsItsContainerOnTheNormalPath() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        String link = WiredNode.container(LOCAL).hostInterface();
+        node.sh("tc filter add dev " + link + " egress bpf bytecode '1,6 0 0 0'");
+        node.pass();
+
+        assertFast(false);
+        assertEquals(
+                "active for 3 containers; not for c10.100.4.2, c10.100.8.7: another program has a qdisc or tc filter on the link",
+                node.fastPath.status().summary());
+        assertEquals("", node.sh("tc filter show dev " + link + " ingress"));
+        assertTrue(node.sh("tc filter show dev " + link + " egress").contains("bytecode"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WiredNode.LAN, WiredNode.TUNNEL})
+    void anotherIngressFilterStaysAndItsPeersTakeTheNormalPath(String link) throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh("tc filter add dev " + link + " ingress bpf bytecode '1,6 0 0 0'");
+        node.pass();
+
+        assertFast(false);
+        assertTrue(node.fastPath.status().summary().contains("has an ingress filter"));
+        String left = node.sh("tc filter show dev " + link + " ingress");
+        assertTrue(left.contains("bytecode") && !left.contains("wr_"), left);
+    }
+
+    @Test
+    void conntrackForgetsOnlyTheConnectionsThatLeaveTheFastPath() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh("ip link delete wrfast; sysctl -qw net.netfilter.nf_conntrack_checksum=0");
+        for (int i = 0; i < 100; i++) {
+            for (String source : List.of(LOCAL, "10.100.4.3")) {
+                RandomPackets.Packet packet = packets.fromContainer(source, REMOTE);
+                node.inject(packet.link(), packet.bytes().array());
+            }
+        }
+        node.pass();
+        assertEquals(Set.of(2, 3), node.tcpInitiators());
+
+        node.sh("tc qdisc add dev " + WiredNode.container(LOCAL).hostInterface() + " root pfifo");
+        node.pass();
+
+        assertEquals(Set.of(3), node.tcpInitiators());
+    }
+
+    @Test
+    void aDeletedFilterOrMarkerIsRestored() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        for (String damage :
+                List.of(
+                        "ip link delete wrfast",
+                        "tc qdisc delete dev "
+                                + WiredNode.container(LOCAL).hostInterface()
+                                + " clsact")) {
+            node.sh(damage);
+            assertFast(false);
+            node.pass();
+            assertFast(true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void distrustStopsPlaintextInBothDirectionsBeforeTheNextPass(boolean restart)
+            throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        assertEquals(List.of(WiredNode.LAN), outputOf(packets.fromContainer(LOCAL, REMOTE)));
+        assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
+        assertEquals(new ByteCounts(100, 100), node.fastPath.vxlanBytes());
+
+        if (restart) {
+            node.restartAgent();
+        }
+        node.distrust();
+
+        assertEquals(List.of(), outputOf(packets.fromContainer(LOCAL, REMOTE)));
+        assertEquals(List.of(), outputOf(packets.vxlan(REMOTE, LOCAL)));
+    }
+
+    @Test
+    void aFailedPassKeepsItOnlyIfItIsKnownToBeSafe() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.failPass(true);
+        assertFast(true);
+
+        node.restartAgent();
+        assertFast(true);
+        node.failPass(true);
+        assertFast(false);
+
+        node.pass();
+        node.sh("nft flush table inet warren");
+        node.failPass(false);
+        assertFast(false);
+
+        node.pass();
+        assertFast(true);
+        node.sh(CHAIN.formatted("inet own", "forward", "counter;"));
+        node.failPass(true);
+        assertFast(false);
+    }
+
+    @Test
+    void aPeerBehindAGatewayIsLeftToTheDriver() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh(
+                "ip route add 192.0.2.2 via 192.0.2.9; ip neighbour add 192.0.2.9 lladdr 2:0:0:0:0:9 dev eth0");
+        node.pass();
+
+        assertFast(false);
+    }
+
+    private void assertFast(boolean expected) throws IOException {
+        long before = node.forwarded();
+        assertEquals(List.of(WiredNode.LAN), outputOf(packets.fromContainer(LOCAL, REMOTE)));
+        assertEquals(expected, node.forwarded() == before, node.fastPath.status().summary());
+    }
+
+    /// The links on which the packet leaves. Starting a process gives the kernel time to finish.
+    private List<String> outputOf(RandomPackets.Packet packet) throws IOException {
+        node.inject(packet.link(), packet.bytes().array());
+        node.sh("true");
+        List<String> links = new ArrayList<>();
+        node.drain((link, _) -> links.add(link));
+        return links;
+    }
+}

@@ -1,0 +1,419 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.agent.Eventually;
+import warren.agent.config.FastPathMode;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.firewall.Netfilter;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.LinuxHost;
+import warren.agent.host.Loop;
+import warren.agent.kernel.FakeKernel;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NetlinkKernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SelectedPath;
+import warren.agent.member.MembersView;
+import warren.agent.process.Tool;
+import warren.agent.store.TestNodes;
+import warren.agent.tunnel.FakeTunnel;
+import warren.agent.tunnel.Tunnel;
+import warren.cluster.node.Claim;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Identity;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+import warren.linux.Fd;
+import warren.linux.conntrack.ConnectionTable;
+import warren.linux.libc.FileCalls;
+import warren.linux.libc.SocketCalls;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.LinkSettings;
+import warren.linux.route.MacAddress;
+import warren.linux.route.NewLink;
+import warren.linux.route.Rtnetlink;
+import warren.linux.tun.Tun;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+import warren.net.PublicKey;
+
+/// A node's real ruleset, routes and fast path in a namespace. The test holds the far end of each
+/// link, and so plays the containers, the LAN and WireGuard.
+final class WiredNode implements AutoCloseable {
+    static final String TUNNEL = "wg0";
+    static final String LAN = "eth0";
+    static final String OTHER_LAN = "eth1";
+    static final String OWN = "192.0.2.1";
+    static final IpPrefix TRUSTED = IpPrefix.parse("192.0.2.0/24");
+    static final MacAddress HOST_MAC = MacAddress.parse("02:00:00:00:00:01");
+
+    /// Has a qdisc, and an address in the block of the VXLAN peer.
+    static final String SHAPED = "10.100.8.7";
+
+    /// Each container's link is named by its address. The last two are on an isolated network.
+    static final List<String> CONTAINERS =
+            List.of("10.100.4.2", "10.100.4.3", SHAPED, "10.100.200.2", "10.100.200.3");
+
+    static final NodeRecord SELF =
+            record(1, "10.100.4.0/26", SHAPED + "/32", "10.100.200.2/32", "10.100.200.3/32");
+    static final NodeRecord VXLAN =
+            record(2, "10.100.8.0/26", "10.100.200.9/32", "10.100.201.9/32");
+
+    /// May send by VXLAN on the other LAN link, but is reached through the tunnel.
+    static final NodeRecord ONE_WAY = record(3, "10.100.9.0/26");
+
+    /// Not on the LAN. It has a small path MTU, and an address in the block of the VXLAN peer.
+    static final NodeRecord FAR = record(4, "10.100.10.0/26", "10.100.8.9/32", "10.100.200.10/32");
+
+    /// The node's own ICMP messages are rate limited, so their number depends on timing.
+    private static final String QUIET =
+            "table inet quiet { chain outgoing { type filter hook output priority -500; meta l4proto { icmp, icmpv6 } drop; }; }\n";
+
+    private static final int AF_PACKET = 17;
+    private static final short ALL_PROTOCOLS = Short.reverseBytes((short) 3);
+
+    private final NetworkNamespace host = NetworkNamespace.createUnnamed();
+    private final NetworkNamespace outside = NetworkNamespace.createUnnamed();
+    private final Map<String, Fd> sockets = new HashMap<>();
+    private final Arena arena = Arena.ofShared();
+    private final MemorySegment buffer = arena.allocate(1 << 16);
+    private final LiveMap map;
+    private final FastPathMode mode;
+    private final Path directory;
+    private Tun tun;
+    private Kernel kernel;
+    private PacketFilter filter;
+    private FirewallStep firewall;
+    private KernelStep routes;
+    FastPathStep fastPath;
+
+    WiredNode(FastPathMode mode, Path directory) throws IOException {
+        this.mode = mode;
+        this.directory = directory;
+        MembersView view =
+                new MembersView(
+                        SELF,
+                        Stream.of(VXLAN, ONE_WAY, FAR)
+                                .map(it -> new Member(it, nodeAddress(it), MemberState.ALIVE, 0))
+                                .toList());
+        map = new LiveMap(TestNodes.DESCRIPTOR, () -> view);
+        map.update(
+                local ->
+                        local.withContainers(CONTAINERS.stream().map(WiredNode::container).toList())
+                                .withLinkMtu(1420));
+        var _ =
+                map.setPaths(
+                        new PathSnapshot(
+                                Map.of(
+                                        VXLAN.id(),
+                                                path(
+                                                        new SelectedPath.Vxlan(
+                                                                List.of(), 1420, address(VXLAN)),
+                                                        address(VXLAN)),
+                                        ONE_WAY.id(),
+                                                path(
+                                                        new SelectedPath.Direct(List.of(), 1420),
+                                                        address(ONE_WAY)),
+                                        FAR.id(),
+                                                path(
+                                                        new SelectedPath.Direct(List.of(), 1250),
+                                                        null)),
+                                List.of(),
+                                null));
+        run(this::createLinks);
+        outside.run(this::openSockets);
+        run(this::startAgent);
+        pass();
+        run(this::addNeighbours);
+        Eventually.holds(
+                "all links have a carrier", () -> !sh("ip link show up").contains("NO-CARRIER"));
+        pass();
+    }
+
+    private static NodeRecord record(int number, String... prefixes) {
+        Random random = new Random(number);
+        byte[] key = new byte[32];
+        random.nextBytes(key);
+        NodeContent content =
+                new NodeContent(
+                        1,
+                        1,
+                        "n" + number,
+                        new PublicKey(key),
+                        List.of(HostPort.parse("192.0.2." + number, 51820)),
+                        51821,
+                        Stream.of(prefixes).map(it -> new Claim(IpPrefix.parse(it), 1)).toList(),
+                        List.of(1));
+        return NodeRecord.sign(
+                content.withTrusted(List.of(TRUSTED)),
+                Identity.generate(random),
+                TestNodes.CLUSTER);
+    }
+
+    static IpAddress address(NodeRecord node) {
+        return node.content().endpoints().getFirst().address();
+    }
+
+    static IpAddress nodeAddress(NodeRecord node) {
+        return NodeAddress.of(TestNodes.CLUSTER, node.id());
+    }
+
+    static Container container(String address) {
+        String name = "c" + address;
+        return new Container(
+                name,
+                ContainerNames.of(name),
+                Path.of("/none"),
+                null,
+                IpAddress.parse(address),
+                "eth0");
+    }
+
+    private static PathSnapshot.Path path(SelectedPath selected, IpAddress verified) {
+        return new PathSnapshot.Path(selected, null, verified, false, false, Set.of());
+    }
+
+    private static MacAddress farMac(String link) {
+        return new MacAddress(0x0600_0000_0000L | Integer.toUnsignedLong(link.hashCode()));
+    }
+
+    private static List<String> cables() {
+        return Stream.concat(Stream.of(LAN, OTHER_LAN), CONTAINERS.stream()).toList();
+    }
+
+    private void createLinks() throws IOException {
+        Tool.run(
+                "",
+                "sh",
+                "-ec",
+                "for each in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$each; done");
+        Tool.run(QUIET, "nft", "-f", "-");
+        tun = Tun.open(TUNNEL);
+        try (Rtnetlink links = Rtnetlink.open()) {
+            for (String far : cables()) {
+                boolean container = CONTAINERS.contains(far);
+                LinkSettings settings =
+                        container ? NodeNetwork.marked() : LinkSettings.NONE.withUp(true);
+                links.linkAdd(
+                        new NewLink.Veth(
+                                container ? container(far).hostInterface() : far,
+                                settings.withAddress(HOST_MAC),
+                                new NewLink.Peer(far, 1500, farMac(far), outside)));
+            }
+        }
+        Tool.run(
+                "link set lo up\naddress add "
+                        + OWN
+                        + "/24 dev eth0\nroute add 192.0.2.3 dev eth1\n",
+                "ip",
+                "-batch",
+                "-");
+        Tool.run(
+                "",
+                "tc",
+                "qdisc",
+                "add",
+                "dev",
+                container(SHAPED).hostInterface(),
+                "root",
+                "pfifo");
+    }
+
+    private Void openSockets() throws IOException {
+        Tool.run("", "sh", "-ec", "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6");
+        try (Rtnetlink links = Rtnetlink.open()) {
+            for (String name : cables()) {
+                int index = links.link(name).index();
+                links.linkSet(index, LinkSettings.NONE.withUp(true));
+                Fd socket =
+                        new Fd(
+                                SocketCalls.socket(
+                                        AF_PACKET,
+                                        SocketCalls.SOCK_RAW | SocketCalls.SOCK_CLOEXEC,
+                                        0));
+                sockets.put(name, socket);
+                MemorySegment address = arena.allocate(20, 4); // struct sockaddr_ll
+                address.asByteBuffer()
+                        .order(ByteOrder.nativeOrder())
+                        .putShort((short) AF_PACKET)
+                        .putShort(ALL_PROTOCOLS)
+                        .putInt(index);
+                assertEquals(0, SocketCalls.bind(socket.number(), address));
+            }
+        }
+        return null;
+    }
+
+    private void addNeighbours() throws IOException {
+        StringBuilder script = new StringBuilder();
+        String line = "neighbour replace %s lladdr %s dev %s\n";
+        for (String each : CONTAINERS) {
+            IpAddress ipv4 = IpAddress.parse(each);
+            for (IpAddress address :
+                    List.of(ipv4, NodeAddress.container(TestNodes.CLUSTER, ipv4))) {
+                script.append(
+                        line.formatted(address, farMac(each), container(each).hostInterface()));
+            }
+        }
+        script.append(line.formatted(address(VXLAN), farMac(LAN), LAN));
+        Tool.run(script.toString(), "ip", "-batch", "-");
+    }
+
+    private void startAgent() throws IOException {
+        Tunnel tunnel = new FakeTunnel(new FakeKernel());
+        kernel = NetlinkKernel.open();
+        filter = new Netfilter(directory);
+        VxlanStep vxlan = new VxlanStep(kernel, filter, map);
+        fastPath = new FastPathStep(new LinuxHost(tunnel), kernel, TestNodes.DESCRIPTOR, mode);
+        firewall =
+                new FirewallStep(
+                        kernel,
+                        filter,
+                        vxlan,
+                        fastPath,
+                        tunnel,
+                        () -> new NftRuleset.Ports(51820, 40000, 0),
+                        List.of());
+        routes = new KernelStep(kernel, vxlan);
+    }
+
+    /// The steps of a full pass that configure the kernel.
+    void pass() throws IOException {
+        run(
+                () -> {
+                    List<Finding> found = new ArrayList<>();
+                    Snapshot before = kernel.snapshot();
+                    firewall.secure(map, before, List.of(TRUSTED));
+                    firewall.open(map.get(), before, 0, found);
+                    fastPath.apply(
+                            map.get(),
+                            routes.apply(map.get(), tun.index(), before, found),
+                            tun.index());
+                    assertEquals(List.of(), found);
+                });
+    }
+
+    /// What `warren trust --remove` does before it returns.
+    void distrust() throws IOException {
+        run(() -> firewall.secure(map, kernel.snapshot(), List.of()));
+    }
+
+    /// A pass that ends with an exception after these steps.
+    void failPass(boolean loadRuleset) throws IOException {
+        run(
+                () -> {
+                    if (loadRuleset) {
+                        firewall.secure(map, kernel.snapshot(), List.of(TRUSTED));
+                    }
+                    fastPath.passFailed(filter);
+                });
+    }
+
+    /// The new agent has not run a pass yet.
+    void restartAgent() throws IOException {
+        stopAgent();
+        run(this::startAgent);
+    }
+
+    private void stopAgent() {
+        fastPath.close();
+        filter.close();
+        kernel.close();
+    }
+
+    String sh(String script) throws IOException {
+        return host.run(() -> Tool.run("", "sh", "-ec", script));
+    }
+
+    private void run(Loop.Task task) throws IOException {
+        var _ = host.run(task.asWork()::run);
+    }
+
+    /// Sends a frame, or an IP packet from the tunnel. The kernel refuses some malformed ones.
+    void inject(String link, byte[] bytes) {
+        MemorySegment.copy(bytes, 0, buffer, ValueLayout.JAVA_BYTE, 0, bytes.length);
+        if (link.equals(TUNNEL)) {
+            var _ = FileCalls.write(tun.fd().number(), buffer, 0, bytes.length);
+        } else {
+            var _ =
+                    SocketCalls.sendto(
+                            sockets.get(link).number(),
+                            buffer.asSlice(0, bytes.length),
+                            0,
+                            MemorySegment.NULL);
+        }
+    }
+
+    /// Passes on what the node has sent so far, with the name of the link.
+    void drain(BiConsumer<String, byte[]> receiver) throws IOException {
+        for (int length; (length = tun.read(buffer, 0, 1 << 16)) > 0; ) {
+            receiver.accept(TUNNEL, buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+        }
+        sockets.forEach(
+                (link, socket) -> {
+                    for (int length;
+                            (length =
+                                            SocketCalls.recv(
+                                                    socket.number(),
+                                                    buffer,
+                                                    SocketCalls.MSG_DONTWAIT))
+                                    > 0; ) {
+                        receiver.accept(
+                                link, buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+                    }
+                });
+    }
+
+    /// The last byte of each address from which conntrack knows a TCP connection.
+    Set<Integer> tcpInitiators() throws IOException {
+        try (ConnectionTable table = host.run(ConnectionTable::open)) {
+            return table.find(it -> it.protocol() == 6).stream()
+                    .map(it -> (int) it.initiator().low() & 0xff)
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    /// How many packets have taken the normal path.
+    long forwarded() throws IOException {
+        return sh("nstat -asz IpForwDatagrams Ip6OutForwDatagrams | awk '/Forw/ {print $2}'")
+                .lines()
+                .mapToLong(Long::parseLong)
+                .sum();
+    }
+
+    @Override
+    public void close() {
+        stopAgent();
+        tun.close();
+        sockets.values().forEach(Fd::close);
+        arena.close();
+        outside.close();
+        host.close();
+    }
+}

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.ControlClient;
+import warren.control.TrustRequest;
+import warren.lab.Await;
+import warren.lab.Capture;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.Running;
+import warren.lab.Scenario;
+import warren.lab.WarrenNode;
+
+/// The fast path of two real nodes on a trusted LAN. The tests build on each other.
+///
+///     ca 10.100.0.2 ─┬ a 10.9.0.1 ──── 10.9.0.2 b ── cb 10.100.0.3
+///     cz 10.100.0.4 ─┘
+@Tag("root")
+@Scenario
+final class FastPathTest {
+    private static final String LAN = "10.9.0.0/24";
+    private static final String CA = "10.100.0.2";
+    private static final String CB = "10.100.0.3";
+    private static final String CZ = "10.100.0.4";
+    private static final String STATEFUL =
+            "nft 'table inet own { chain forward { type filter hook forward priority 0; ct state invalid drop; tcp dport 81 reject; }; }'";
+    private static final String PROGRAM = "tc filter show dev wg0 ingress | grep -o ' id [0-9]*'";
+    private static final String LEFTOVERS =
+            "(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true";
+
+    @AutoClose private static Lan lan;
+    private static WarrenNode a;
+    private static WarrenNode b;
+
+    @BeforeAll
+    static void twoNodes() {
+        lan = new Lan();
+        a = Dist.node(lan, "a", 1);
+        b = Dist.node(lan, "b", 2);
+        a.init();
+        b.join(a);
+        assertEquals("", a.machine().sh(LEFTOVERS), "without containers");
+        a.container("ca", CA);
+        a.container("cz", CZ);
+        b.container("cb", CB);
+        serve(a, "cz");
+        serve(b, "cb");
+        awaitFastPath(a, 2);
+        awaitFastPath(b, 1);
+        a.awaitPing("ca", CB);
+    }
+
+    private static void serve(WarrenNode node, String container) {
+        node.machine().sh("mkdir /run/www; seq 2000000 >/run/www/file");
+        node.machine()
+                .sh(
+                        "for port in 80 81; do ip netns exec "
+                                + container
+                                + " busybox httpd -p $port -h /run/www; done");
+    }
+
+    private static void awaitFastPath(WarrenNode node, int containers) {
+        node.await(
+                containers + " containers take the fast path",
+                agent -> agent.fastPath().containers() == containers);
+    }
+
+    private static void awaitPaths(String path) {
+        for (WarrenNode node : List.of(a, b)) {
+            node.await(
+                    "its path is " + path, agent -> agent.peers().getFirst().path().equals(path));
+        }
+        // A pass has chosen the path. This waits until it ends.
+        List.of(a, b).forEach(node -> node.ask(ControlClient::peers));
+    }
+
+    @Test
+    @Order(1)
+    void statusAndDoctorReportIt() {
+        assertEquals(2, a.json("status").at("/fastPath/containers").asInt());
+        assertTrue(a.warren("status").out().contains("active for 2 containers"));
+        assertTrue(
+                a.ask(ControlClient::doctor).steps().stream()
+                        .anyMatch(
+                                it ->
+                                        it.about().equals("fast path")
+                                                && it.text().equals("active for 2 containers")));
+    }
+
+    @Test
+    @Order(2)
+    void qdiscsAreNoticedBeforeThePeriodicPass() {
+        String link = Manual.find("dev (\\S+)", a.machine().sh("ip route get " + CZ)).getFirst();
+        for (String change : List.of("add", "delete", "add", "delete")) {
+            a.machine().sh("tc qdisc " + change + " dev " + link + " root pfifo");
+            int expected = change.equals("add") ? 1 : 2;
+            Await.until(
+                    "the agent reacts",
+                    Duration.ofSeconds(20),
+                    () -> a.ask(ControlClient::fastPath).containers() == expected);
+        }
+    }
+
+    /// A later test sees the wait end.
+    @Test
+    @Order(2)
+    void aCniContainerWaitsForOtherPlugins() {
+        b.container("cni:late", null);
+
+        b.await(
+                "it waits",
+                agent ->
+                        agent.fastPath()
+                                .summary()
+                                .endsWith("not for cni:late: waiting for other CNI plugins"));
+    }
+
+    @Test
+    @Order(2)
+    void carriesTrafficOnOneNodeAndThroughTheTunnel() {
+        assertFastDownloads(a, "cz", CZ);
+        assertFastDownloads(b, "cb", CB);
+    }
+
+    @Test
+    @Order(3)
+    void aConnectionSurvivesEverySwitch() {
+        a.machine().sh(STATEFUL); // so that conntrack knows the connection from its start
+        awaitFastPath(a, 0);
+        b.machine().sh("ip netns exec cb iperf3 --server --daemon");
+        Await.until(
+                "iperf3 listens",
+                () -> b.inContainer("cb", "ss", "-Hltn", "sport = 5201").out().contains("LISTEN"));
+        Running stream =
+                a.machine()
+                        .start(
+                                a.machine().file("/run/iperf.log"),
+                                ("ip netns exec ca iperf3 -t 3600 -b 100M -c " + CB).split(" "));
+        try {
+            awaitProgress();
+            a.machine().sh("nft delete table inet own");
+            awaitFastPath(a, 2);
+            awaitProgress();
+            a.machine().sh(STATEFUL);
+            awaitFastPath(a, 0);
+            awaitProgress();
+            assertEquals(
+                    7, a.inContainer("ca", "curl", "--noproxy", "*", CB + ":81").exit(), "refused");
+            a.machine().sh("nft delete table inet own");
+            awaitFastPath(a, 2);
+
+            b.ask(agent -> agent.trust(new TrustRequest(LAN, false)));
+            for (boolean remove : List.of(false, true, false)) {
+                a.ask(agent -> agent.trust(new TrustRequest(LAN, remove)));
+                awaitPaths(remove ? "direct" : "vxlan");
+                awaitProgress();
+            }
+            assertTrue(stream.isAlive(), stream.output());
+        } finally {
+            stream.signal("KILL");
+        }
+    }
+
+    /// Waits for more data than any TCP window holds.
+    private static void awaitProgress() {
+        long before = receivedBytes();
+        Await.until("the stream goes on", () -> receivedBytes() > before + 15_000_000);
+    }
+
+    private static long receivedBytes() {
+        return Manual.find(
+                        "bytes_received:(\\d+)",
+                        b.inContainer("cb", "ss", "-Htin", "sport = 5201").out())
+                .stream()
+                .mapToLong(Long::parseLong)
+                .sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tx off gro off", "tx off gro on", "tx on gro off"})
+    @Order(4)
+    void carriesVxlanWithAnyOffloads(String offloads) {
+        List.of(a, b).forEach(node -> node.machine().sh("ethtool -K eth0 " + offloads));
+        long before = vxlanBytes();
+
+        assertFastDownloads(b, "cb", CB);
+
+        long counted = vxlanBytes() - before;
+        long size = 2 * Long.parseLong(a.machine().sh("stat -c %s /run/www/file").strip());
+        assertTrue(counted > size && counted < 2 * size, counted + " bytes counted for " + size);
+    }
+
+    private static long vxlanBytes() {
+        String metrics =
+                a.machine()
+                        .sh(
+                                "curl -fsS --noproxy '*' --unix-socket "
+                                        + ControlClient.SOCKET
+                                        + " localhost/metrics");
+        return (long)
+                Double.parseDouble(
+                        Manual.find("warren_receive_bytes_total.path=.vxlan.. (\\S+)", metrics)
+                                .getFirst());
+    }
+
+    /// Older kernels leave the tunnel's offload state on a packet that was decapsulated.
+    @Test
+    @Order(5)
+    void aContainerCanForwardWhatItReceives() {
+        a.machine().sh("ethtool -K eth0 tx off");
+        a.inContainer("cz", "sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
+        a.inContainer(
+                        "cz",
+                        "nft",
+                        nat("tcp dport 8080 dnat to " + CB + ":80", "ct status dnat masquerade"))
+                .orFail();
+
+        download(b, "cb", CZ + ":8080");
+    }
+
+    @Test
+    @Order(6)
+    void aPublishedPortIsReachableFromOtherContainers() {
+        a.machine()
+                .run("nft", nat("fib daddr type local tcp dport 8080 dnat to " + CZ + ":80", ""))
+                .orFail();
+        String overlayAddress =
+                Manual.find("inet (10.100[0-9.]+)", a.machine().sh("ip -4 address show wg0"))
+                        .getFirst();
+
+        download(a, "ca", "10.9.0.1:8080");
+        download(b, "cb", overlayAddress + ":8080");
+    }
+
+    private static String nat(String destination, String source) {
+        return "table ip own { chain inbound { type nat hook prerouting priority -100; %s\n}; chain outbound { type nat hook postrouting priority 100; %s\n}; }"
+                .formatted(destination, source);
+    }
+
+    @Test
+    @Order(7)
+    void aRestartReplacesTheProgramWithoutAGap() {
+        awaitFastPath(b, 2);
+        String program = a.machine().sh(PROGRAM);
+        SteadyPing remote = new SteadyPing(a, "ca", CB);
+        SteadyPing local = new SteadyPing(a, "ca", CZ);
+        // The entry of b changes, because a new agent uses the tunnel until it has probed VXLAN.
+        a.machine()
+                .sh(
+                        "nft 'table ip count { chain routed { type filter hook postrouting priority 0; ip daddr "
+                                + CZ
+                                + " counter; }; }'");
+
+        a.stopAgent("KILL");
+        a.startAgent();
+        awaitFastPath(a, 2);
+
+        assertEquals(List.of(), remote.unanswered());
+        assertEquals(List.of(), local.unanswered());
+        String routed = a.machine().sh("nft list table ip count");
+        assertTrue(routed.contains("packets 0 "), routed);
+        assertNotEquals(program, a.machine().sh(PROGRAM));
+    }
+
+    @Test
+    @Order(8)
+    void staleMapsDoNothingAfterADowngrade() {
+        awaitPaths("vxlan");
+        a.upgrade(Fixtures.path("old-release", "110ed4d3"));
+        a.warren("trust", LAN, "--remove").orFail();
+        assertTrue(a.machine().sh("tc filter show dev eth0 ingress").contains("wr_lan"));
+
+        Capture plaintext = new Capture(lan, "udp port 4789 and udp[8] = 8 and src host 10.9.0.1");
+        a.awaitPing("ca", CB);
+        long forwarded = forwarded(a);
+        a.assertReaches("ca", CZ);
+
+        assertEquals(24, plaintext.stop(_ -> true).length, "the capture holds packets");
+        assertEquals(forwarded + 2, forwarded(a));
+    }
+
+    @Test
+    @Order(9)
+    void anUpgradeKeepsAConnectionToAPublishedPort() {
+        String request =
+                "exec 3<>/dev/tcp/10.9.0.1/8080; echo connected; until [ -e /run/go ]; do sleep 0.1; done; printf 'GET /file HTTP/1.0\\r\\n\\r\\n' >&3; tail -n 1 <&3";
+        Running client =
+                a.machine()
+                        .start(
+                                a.machine().file("/run/client.log"),
+                                "ip",
+                                "netns",
+                                "exec",
+                                "ca",
+                                "bash",
+                                "-c",
+                                request);
+        client.await("it connects", Await.TIMEOUT, () -> client.output().contains("connected"));
+
+        a.upgrade(Dist.launcher());
+        a.await("the fast path is on", agent -> agent.fastPath().active());
+        a.machine().sh("touch /run/go");
+
+        Await.until("the client exits", () -> !client.isAlive());
+        assertEquals("connected\n2000000\n", client.output());
+    }
+
+    @Test
+    @Order(10)
+    void offTeardownAndLeaveRemoveIt() {
+        a.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION + "fast-path = off\n");
+        a.upgrade(Dist.launcher());
+        a.await(
+                "it is off",
+                agent -> agent.fastPath().summary().equals("inactive: fast-path = off"));
+        assertEquals("", a.machine().sh(LEFTOVERS));
+        a.awaitPing("ca", CB);
+
+        a.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION);
+        a.upgrade(Dist.launcher());
+        a.ask(agent -> agent.trust(new TrustRequest(LAN, false)));
+        awaitPaths("vxlan");
+        a.stopAgent("TERM");
+        for (WarrenNode node : List.of(a, b)) {
+            assertTrue(node.machine().sh("tc qdisc show dev eth0").contains("clsact"));
+        }
+        a.warren("teardown").orFail();
+        b.warren("leave", "--force").orFail();
+
+        assertEquals("", a.machine().sh(LEFTOVERS) + b.machine().sh(LEFTOVERS));
+    }
+
+    /// Over IPv4 and IPv6, from `ca`.
+    private static void assertFastDownloads(WarrenNode server, String container, String ipv4) {
+        String ipv6 =
+                Manual.find(
+                                "inet6 (fd[0-9a-f:]+)",
+                                server.machine().sh("ip -n " + container + " address"))
+                        .getFirst();
+        long before = forwarded(a) + forwarded(b);
+        download(a, "ca", ipv4);
+        download(a, "ca", "[" + ipv6 + "]");
+        assertEquals(before, forwarded(a) + forwarded(b), "packets on the normal path");
+    }
+
+    private static void download(WarrenNode node, String container, String server) {
+        node.machine()
+                .sh(
+                        "ip netns exec %s curl -fsS -m 120 --noproxy '*' %s/file | cmp - /run/www/file"
+                                .formatted(container, "'http://" + server + "'"));
+    }
+
+    private static long forwarded(WarrenNode node) {
+        return node.machine()
+                .sh("nstat -asz IpForwDatagrams Ip6OutForwDatagrams | awk '/Forw/ {print $2}'")
+                .lines()
+                .mapToLong(Long::parseLong)
+                .sum();
+    }
+}
