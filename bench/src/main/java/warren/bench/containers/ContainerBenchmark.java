@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import warren.bench.tunnel.Origin;
 import warren.bench.tunnel.Table;
 
@@ -16,17 +15,18 @@ import warren.bench.tunnel.Table;
 public final class ContainerBenchmark {
     private static final String USAGE =
             """
-            usage: ./dev bench containers [--kernel | --docker | --relay | --guard | --many] [--profile] [--rounds N] [--seconds N]
+            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --many] [--profile] [--turns N] [--rounds N] [--seconds N]
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
             --kernel   kernel WireGuard, compared with a manual setup; needs --guest if this kernel lacks it
             --docker   Docker containers, compared with Docker's overlay driver
+            --local    Docker containers on one node, compared with a Docker bridge
             --relay    a relayed path, compared with a direct one and with re-encrypting midway
-            --guard    with and without Warren's nftables table, on one node and then through the tunnel
-            --many     VXLAN with 1, 25 and 250 containers on each node
+            --many     VXLAN with 250 containers on each node and 1,000 peers
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
-            --rounds   how often to measure each setup (default 21)
-            --seconds  the length of each TCP stream (default 1)
+            --turns    how often to measure the speed of each setup, for 40 ms (default 100)
+            --rounds   how often to measure its CPU time or profile (default 3)
+            --seconds  the length of the TCP stream of a round (default 1)
             """;
 
     /// Longer than the interval at which the JVMs return free native memory.
@@ -35,19 +35,21 @@ public final class ContainerBenchmark {
     private ContainerBenchmark() {}
 
     public static void main(String[] words) {
-        int rounds = 21;
+        int turns = 100;
+        int rounds = 3;
         int seconds = 1;
         String what = "";
         boolean profile = false;
         for (int i = 0; i < words.length; i++) {
             switch (words[i]) {
-                case "--kernel", "--docker", "--relay", "--guard", "--many" -> {
+                case "--kernel", "--docker", "--local", "--relay", "--many" -> {
                     if (!what.isEmpty()) {
                         refuse(words[i] + " cannot be combined with " + what);
                     }
                     what = words[i];
                 }
                 case "--profile" -> profile = true;
+                case "--turns" -> turns = number(words, ++i);
                 case "--rounds" -> rounds = number(words, ++i);
                 case "--seconds" -> seconds = number(words, ++i);
                 case "--help", "-h" -> {
@@ -58,10 +60,8 @@ public final class ContainerBenchmark {
             }
         }
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
-        if (what.equals("--guard")) {
-            compare(rulesetCost(WithWarren::oneNode), what, profile, rounds, seconds);
-        }
-        compare(contenders(what), what, profile, rounds, seconds);
+
+        compare(contenders(what), what, profile, turns, rounds, seconds);
     }
 
     private static int number(String[] words, int at) {
@@ -80,6 +80,7 @@ public final class ContainerBenchmark {
             List<Supplier<TwoHosts>> contenders,
             String what,
             boolean profile,
+            int turns,
             int rounds,
             int seconds) {
         List<TwoHosts> all = new ArrayList<>();
@@ -90,9 +91,10 @@ public final class ContainerBenchmark {
                 System.out.println(Profile.measure(all, rounds, seconds));
                 return;
             }
-            Rounds.print(Rounds.measure(all, rounds, seconds));
+            Rounds.print(Rounds.measure(all, turns, rounds, seconds));
             if (what.isEmpty()) {
-                printMemory(all.getLast());
+                Origin.pause(TRIM_SECONDS);
+                all.subList(2, all.size()).forEach(ContainerBenchmark::printMemory);
             } else if (what.equals("--docker")) {
                 System.out.println(WithDocker.starts(all.getFirst(), all.getLast()));
             }
@@ -102,26 +104,12 @@ public final class ContainerBenchmark {
     }
 
     private static void printMemory(TwoHosts hosts) {
-        Origin.pause(TRIM_SECONDS);
         List<Double> each = hosts.residentMemory();
         System.out.printf(
                 "%s: RSS of one node %s MiB (agent + tunnel = %s)%n",
                 hosts.name(),
                 Table.number(each.stream().mapToDouble(Double::doubleValue).sum()),
                 each.stream().map(Table::number).collect(Collectors.joining(" + ")));
-    }
-
-    private static List<Supplier<TwoHosts>> many() {
-        return Stream.of(1, 1, 25, 250)
-                .<Supplier<TwoHosts>>map(count -> () -> WithWarren.vxlanWithContainers(count))
-                .toList();
-    }
-
-    private static List<Supplier<TwoHosts>> rulesetCost(Supplier<TwoHosts> hosts) {
-        return List.of(
-                () -> WithWarren.withoutRuleset(hosts.get()),
-                () -> WithWarren.withoutRuleset(hosts.get()),
-                hosts);
     }
 
     private static List<Supplier<TwoHosts>> contenders(String what) {
@@ -142,13 +130,18 @@ public final class ContainerBenchmark {
                             () -> WithWarren.attach(WithWarren.userspace()),
                             ByHand::twoHops,
                             WithWarren::relayed);
-            case "--many" -> many();
-            case "--guard" -> rulesetCost(() -> WithWarren.attach(WithWarren.userspace()));
+            case "--local" ->
+                    List.of(
+                            WithDocker::bridge,
+                            WithDocker::bridge,
+                            () -> WithDocker.warren(WithWarren.oneNode()));
+            case "--many" -> List.of(ByHand::vxlan, ByHand::vxlan, WithWarren::large);
             default ->
                     List.of(
                             ByHand::vxlan,
                             ByHand::vxlan,
                             () -> WithWarren.attach(WithWarren.vxlan()),
+                            () -> WithWarren.attach(WithWarren.vxlanWithoutFastPath()),
                             () -> WithWarren.attach(WithWarren.userspace()));
         };
     }

@@ -8,18 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import warren.bench.tunnel.Spread;
-import warren.lab.Command;
-import warren.lab.LabException;
 import warren.linux.namespace.NetworkNamespace;
 
 /// TCP requests and responses of one byte, one at a time, like netperf's `TCP_RR` and `TCP_CRR`.
@@ -35,16 +29,9 @@ record RequestResponse(double latency, double connections) {
     /// @param server the server's network namespace, which has `address`
     /// @param time of each of the two measurements
     static RequestResponse measure(Path client, Path server, String address, Duration time) {
-        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            return thread.submit(
-                            () -> {
-                                pinThread();
-                                return run(client, server, address, time);
-                            })
-                    .get();
-        } catch (ExecutionException | InterruptedException e) {
-            throw new LabException("requests to " + address + ": " + e.getMessage(), e);
-        }
+        // Both ends share a CPU. Waking another takes longer than the whole round trip, and would
+        // happen in some turns only.
+        return Pinned.await(Pinned.start(false, () -> run(client, server, address, time)));
     }
 
     private static RequestResponse run(Path client, Path server, String address, Duration time)
@@ -58,17 +45,6 @@ record RequestResponse(double latency, double connections) {
             return from.run(
                     () -> new RequestResponse(latency(target, time), connections(target, time)));
         }
-    }
-
-    /// Both ends inherit one CPU. Waking another takes longer than the whole round trip, and would
-    /// happen in some rounds only.
-    private static void pinThread() throws IOException {
-        Path self = Path.of("/proc/thread-self");
-        String cpu =
-                Files.readString(self.resolve("status"))
-                        .replaceFirst("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
-        String thread = Files.readSymbolicLink(self).getFileName().toString();
-        Command.run("taskset", "--cpu-list", "--pid", cpu, thread).orFail();
     }
 
     private static void echo(ServerSocketChannel listener) {

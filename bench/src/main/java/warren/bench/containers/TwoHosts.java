@@ -34,6 +34,12 @@ record TwoHosts(
         return new TwoHosts(name, lan.machine("a", 1), lan.machine("b", 2), null, List.of(lan));
     }
 
+    static TwoHosts single(String name) {
+        Lan lan = new Lan();
+        Machine only = lan.machine("a", 1);
+        return new TwoHosts(name, only, only, null, List.of(lan));
+    }
+
     void awaitPing() {
         Await.until(
                 name + ": ca reaches cb",
@@ -45,13 +51,12 @@ record TwoHosts(
         Cable.controlCongestion(b, "ip -n cb", "cubic");
     }
 
-    /// The result of one TCP stream.
+    /// The cost of one TCP stream.
     ///
-    /// @param gigabits per second
     /// @param cpu CPU seconds per gigabyte, including `iperf3` and the kernel
     /// @param ends the part used by the tunnel processes at both ends
     /// @param middle the part used by the forwarding processes
-    record Stream(double gigabits, double cpu, double ends, double middle) {}
+    record Stream(double cpu, double ends, double middle) {}
 
     /// Starts an `iperf3` server for one stream.
     void startServer() {
@@ -75,7 +80,6 @@ record TwoHosts(
         Iperf result = runClient("", seconds);
         double gigabytes = result.gigabytes();
         return new Stream(
-                result.gigabits(),
                 (ProcessCost.busySeconds() - all) / gigabytes,
                 (warren(a) + warren(b) - ends) / gigabytes,
                 (warren(between) - middle) / gigabytes);
@@ -86,6 +90,10 @@ record TwoHosts(
         return machine == null
                 ? 0
                 : ProcessCost.cpuSeconds(machine.sh("cat /proc/[0-9]*/stat 2>/dev/null"), "java");
+    }
+
+    double gigabits(Duration time) {
+        return Throughput.measure(a.file("/run/netns/ca"), b.file("/run/netns/cb"), CB, time);
     }
 
     RequestResponse requests(Duration time) {

@@ -30,13 +30,24 @@ final class WithDocker {
         return withContainers(hosts, a, b);
     }
 
-    /// Adds Docker containers to two nodes that have none yet.
+    /// A user-defined bridge on one machine.
+    static TwoHosts bridge() {
+        TwoHosts hosts = TwoHosts.single("Docker's bridge driver");
+        Docker docker = start(hosts.a());
+        docker.docker("network", "create", "--subnet=10.100.0.0/24", "warren").orFail();
+        return withContainers(hosts, docker, docker);
+    }
+
+    /// Adds Docker containers to nodes that have none yet.
     static TwoHosts warren(TwoHosts nodes) {
-        Docker a = start(nodes.a());
-        Docker b = start(nodes.b());
-        nodes.a().sh(TwoHosts.LAUNCHER + " docker enable");
-        nodes.b().sh(TwoHosts.LAUNCHER + " docker enable");
-        return withContainers(nodes, a, b);
+        Docker a = enable(nodes.a());
+        return withContainers(nodes, a, nodes.b().equals(nodes.a()) ? a : enable(nodes.b()));
+    }
+
+    private static Docker enable(Machine node) {
+        Docker docker = start(node);
+        node.sh(TwoHosts.LAUNCHER + " docker enable");
+        return docker;
     }
 
     private static Docker start(Machine machine) {
@@ -48,7 +59,7 @@ final class WithDocker {
     private static TwoHosts withContainers(TwoHosts hosts, Docker a, Docker b) {
         run(a, hosts.a(), "ca", TwoHosts.CA);
         run(b, hosts.b(), "cb", TwoHosts.CB);
-        List<AutoCloseable> parts = new ArrayList<>(List.of(a, b));
+        List<AutoCloseable> parts = new ArrayList<>(Stream.of(a, b).distinct().toList());
         parts.addAll(hosts.parts());
         return new TwoHosts(hosts.name(), hosts.a(), hosts.b(), null, parts);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.bench.containers;
 
-import java.util.HashSet;
 import java.util.List;
 import warren.lab.LabException;
 import warren.lab.Lan;
@@ -19,16 +18,30 @@ final class WithWarren {
         return nodes("Warren, VXLAN", TRUST, "vxlan");
     }
 
-    /// @param count containers on each node; all but the first stay idle
-    static TwoHosts vxlanWithContainers(int count) {
-        TwoHosts hosts = TwoHosts.bare("Warren, VXLAN, " + count + " per node");
+    static TwoHosts vxlanWithoutFastPath() {
+        return nodes("Warren, VXLAN, fast path off", TRUST + "\nfast-path = off", "vxlan");
+    }
+
+    /// VXLAN with 250 containers on each node and 1,000 peers. All but one of each stay idle.
+    static TwoHosts large() {
+        TwoHosts hosts = TwoHosts.bare("Warren, VXLAN, 250 containers, 1,000 peers");
         try {
             List<WarrenNode> nodes = connect(hosts, TRUST, "vxlan");
             attach(hosts);
             for (WarrenNode node : nodes) {
-                for (int i = 1; i < count; i++) {
+                for (int i = 1; i < 250; i++) {
                     node.container(node.machine().name() + i, null);
                 }
+            }
+            SilentMembers.add(nodes, 999);
+            awaitPath(nodes.getFirst(), "b", "vxlan");
+            awaitPath(nodes.getLast(), "a", "vxlan");
+            for (WarrenNode node : nodes) {
+                node.await(
+                        "all take the fast path",
+                        agent ->
+                                agent.fastPath().containers() == 250
+                                        && agent.peers().size() == 1000);
             }
             return hosts;
         } catch (LabException e) {
@@ -62,21 +75,11 @@ final class WithWarren {
         return List.of(a, b);
     }
 
-    /// Both containers on one node.
+    /// One node that is both ends.
     static TwoHosts oneNode() {
-        TwoHosts hosts = TwoHosts.bare("Warren, one node");
+        TwoHosts hosts = TwoHosts.single("Warren, one node");
         node(hosts.a(), "tunnel = userspace").init();
-        return attach(new TwoHosts(hosts.name(), hosts.a(), hosts.a(), null, hosts.parts()));
-    }
-
-    /// Deletes the nftables ruleset, and kills the agents, which would restore it.
-    static TwoHosts withoutRuleset(TwoHosts hosts) {
-        hosts.awaitPing();
-        for (Machine machine : new HashSet<>(List.of(hosts.a(), hosts.b()))) {
-            machine.sh("pkill -KILL -f '[M]ain agent'; nft delete table inet warren");
-        }
-        String name = hosts.name() + ", bare";
-        return new TwoHosts(name, hosts.a(), hosts.b(), null, hosts.parts());
+        return hosts;
     }
 
     /// Two nodes behind NATs that defeat hole punching, and a relay.
