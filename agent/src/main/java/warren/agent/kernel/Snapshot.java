@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.kernel;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Link;
@@ -31,6 +33,13 @@ public record Snapshot(
 
     public @Nullable Link link(int index) {
         return links.stream().filter(link -> link.index() == index).findFirst().orElse(null);
+    }
+
+    /// A new map, for many lookups.
+    public Map<String, Link> linksByName() {
+        Map<String, Link> byName = new HashMap<>();
+        links.forEach(link -> byName.put(link.name(), link));
+        return byName;
     }
 
     /// Whether Warren created this link.

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -161,8 +160,7 @@ public final class KernelStep {
     }
 
     private NodeNetwork network(NetworkMap map, Link tunnel, Snapshot snapshot) throws IOException {
-        Map<String, Link> links = new HashMap<>();
-        snapshot.links().forEach(link -> links.put(link.name(), link));
+        Map<String, Link> links = snapshot.linksByName();
         List<NodeNetwork.Port> ports = new ArrayList<>();
         for (Container container : map.local().containers()) {
             Link link = links.remove(container.hostInterface());

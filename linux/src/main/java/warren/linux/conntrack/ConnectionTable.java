@@ -51,7 +51,7 @@ public final class ConnectionTable implements AutoCloseable {
     public List<Connection> find(Predicate<Connection> wanted) throws IOException {
         List<Connection> found = new ArrayList<>();
         socket.scan(
-                request("list conntrack", IPCTNL_MSG_CT_GET, head(0)),
+                request("list conntrack", IPCTNL_MSG_CT_GET, PayloadWriter.netfilter(0)),
                 message -> {
                     Connection connection = decode(message.payload());
                     if (connection != null && wanted.test(connection)) {
@@ -64,7 +64,8 @@ public final class ConnectionTable implements AutoCloseable {
     /// Does nothing if the entry has expired.
     public void delete(Connection connection) throws IOException {
         Connection.Key key = connection.key();
-        PayloadWriter query = head(key.family()).bytes(CTA_TUPLE_ORIG, key.tuple().array());
+        PayloadWriter query =
+                PayloadWriter.netfilter(key.family()).bytes(CTA_TUPLE_ORIG, key.tuple().array());
         if (key.zone() != 0) { // a kernel without zones refuses the attribute
             query.big16(CTA_ZONE, key.zone());
         }
@@ -79,11 +80,6 @@ public final class ConnectionTable implements AutoCloseable {
 
     private static NetlinkRequest request(String operation, int message, PayloadWriter payload) {
         return new NetlinkRequest(operation, NFNL_SUBSYS_CTNETLINK << 8 | message, 0, payload);
-    }
-
-    /// `struct nfgenmsg`.
-    private static PayloadWriter head(int family) {
-        return new PayloadWriter().field8(family).field8(0).field16(0);
     }
 
     /// Null for a malformed message.

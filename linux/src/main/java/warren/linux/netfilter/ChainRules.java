@@ -12,16 +12,9 @@ import warren.linux.netlink.PayloadWriter;
 /// Reads what the rules of one chain do.
 record ChainRules(Nftables nftables, NftChain chain) {
     // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
-    private static final int NFT_MSG_GETCHAIN = 4;
     private static final int NFT_MSG_NEWCHAIN = 3;
-    private static final int NFT_MSG_GETRULE = 7;
-    private static final int NFTA_CHAIN_TABLE = 1;
-    private static final int NFTA_CHAIN_NAME = 3;
     private static final int NFTA_CHAIN_POLICY = 5;
     private static final int NFTA_RULE_TABLE = 1;
-    private static final int NFTA_RULE_CHAIN = 2;
-    private static final int NFTA_RULE_EXPRESSIONS = 4;
-    private static final int NFTA_EXPR_NAME = 1;
     private static final int NFTA_EXPR_DATA = 2;
     private static final int NFTA_IMMEDIATE_DATA = 2;
     private static final int NFTA_DATA_VERDICT = 2;
@@ -30,12 +23,12 @@ record ChainRules(Nftables nftables, NftChain chain) {
 
     boolean acceptsAll() throws IOException {
         PayloadWriter query =
-                head().string(NFTA_CHAIN_TABLE, chain.table())
-                        .string(NFTA_CHAIN_NAME, chain.name());
+                head().string(NftChain.NFTA_CHAIN_TABLE, chain.table())
+                        .string(NftChain.NFTA_CHAIN_NAME, chain.name());
         byte[] policy =
                 nftables.ask(
                                 "nftables chain " + chain.name(),
-                                NFT_MSG_GETCHAIN,
+                                Nftables.NFT_MSG_GETCHAIN,
                                 NFT_MSG_NEWCHAIN,
                                 query)
                         .get(NFTA_CHAIN_POLICY);
@@ -48,10 +41,12 @@ record ChainRules(Nftables nftables, NftChain chain) {
             return null;
         }
         AttributeReader expressions =
-                TableFingerprint.list(Nftables.values(rules.getFirst()), NFTA_RULE_EXPRESSIONS);
+                TableFingerprint.list(
+                        Nftables.values(rules.getFirst()), TableFingerprint.NFTA_RULE_EXPRESSIONS);
         while (expressions.next()) {
             AttributeReader expression = expressions.nested();
-            String name = expression.seek(NFTA_EXPR_NAME) ? expression.string() : "";
+            String name =
+                    expression.seek(TableFingerprint.NFTA_EXPR_NAME) ? expression.string() : "";
             if (!name.equals("counter")) {
                 return name.equals("immediate") ? target(expression) : null;
             }
@@ -72,12 +67,12 @@ record ChainRules(Nftables nftables, NftChain chain) {
 
     private List<NetlinkMessage> rules() throws IOException {
         return nftables.dump(
-                NFT_MSG_GETRULE,
+                TableFingerprint.NFT_MSG_GETRULE,
                 head().string(NFTA_RULE_TABLE, chain.table())
-                        .string(NFTA_RULE_CHAIN, chain.name()));
+                        .string(TableFingerprint.NFTA_RULE_CHAIN, chain.name()));
     }
 
     private PayloadWriter head() {
-        return Nftables.head(chain.familyNumber());
+        return PayloadWriter.netfilter(chain.familyNumber());
     }
 }

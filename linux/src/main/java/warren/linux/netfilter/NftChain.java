@@ -17,8 +17,8 @@ public record NftChain(String family, String table, String name, @Nullable Strin
     private static final Map<Integer, String> FAMILIES = Map.of(1, "inet", 2, "ip", 10, "ip6");
     private static final List<String> HOOKS =
             List.of("prerouting", "input", "forward", "output", "postrouting");
-    private static final int NFTA_CHAIN_TABLE = 1;
-    private static final int NFTA_CHAIN_NAME = 3;
+    static final int NFTA_CHAIN_TABLE = 1;
+    static final int NFTA_CHAIN_NAME = 3;
     private static final int NFTA_CHAIN_HOOK = 4;
     private static final int NFTA_CHAIN_TYPE = 7;
     private static final int NFTA_HOOK_HOOKNUM = 1;

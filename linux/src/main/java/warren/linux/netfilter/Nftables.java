@@ -58,7 +58,11 @@ public final class Nftables implements AutoCloseable {
     /// @throws NetlinkException if the kernel has no nftables
     public int generation() throws IOException {
         byte[] id =
-                ask("nftables generation", NFT_MSG_GETGEN, NFT_MSG_NEWGEN, head(NFPROTO_UNSPEC))
+                ask(
+                                "nftables generation",
+                                NFT_MSG_GETGEN,
+                                NFT_MSG_NEWGEN,
+                                PayloadWriter.netfilter(NFPROTO_UNSPEC))
                         .get(NFTA_GEN_ID);
         return number("nftables generation", id, Integer.BYTES).getInt();
     }
@@ -69,7 +73,7 @@ public final class Nftables implements AutoCloseable {
     public long packets(String table, String counter) throws IOException {
         String operation = "nftables counter " + counter;
         PayloadWriter query =
-                head(NFPROTO_INET)
+                PayloadWriter.netfilter(NFPROTO_INET)
                         .string(NFTA_OBJ_TABLE, table)
                         .string(NFTA_OBJ_NAME, counter)
                         .bytes(NFTA_OBJ_TYPE, new byte[] {0, 0, 0, NFT_OBJECT_COUNTER});
@@ -84,7 +88,7 @@ public final class Nftables implements AutoCloseable {
     /// The keys in a set of an `inet` table, in network byte order.
     public List<byte[]> keys(String table, String set) throws IOException {
         PayloadWriter query =
-                head(NFPROTO_INET)
+                PayloadWriter.netfilter(NFPROTO_INET)
                         .string(TableFingerprint.NFTA_TABLE_NAME, table)
                         .string(TableFingerprint.NFTA_SET_ELEM_LIST_SET, set);
         List<byte[]> keys = new ArrayList<>();
@@ -106,7 +110,7 @@ public final class Nftables implements AutoCloseable {
 
     /// The chains of all tables that see IP packets.
     public List<NftChain> chains() throws IOException {
-        return dump(NFT_MSG_GETCHAIN, head(NFPROTO_UNSPEC)).stream()
+        return dump(NFT_MSG_GETCHAIN, PayloadWriter.netfilter(NFPROTO_UNSPEC)).stream()
                 .map(message -> NftChain.decode(message.payload()))
                 .filter(Objects::nonNull)
                 .toList();
@@ -135,11 +139,6 @@ public final class Nftables implements AutoCloseable {
 
     List<NetlinkMessage> dump(int message, PayloadWriter query) throws IOException {
         return socket.dump(new NetlinkRequest("list nftables", type(message), 0, query));
-    }
-
-    /// `struct nfgenmsg`: u8 family, u8 version, be16 res_id.
-    static PayloadWriter head(int family) {
-        return new PayloadWriter().field8(family).field8(0).field16(0);
     }
 
     /// The attributes of the response, by type.

@@ -22,12 +22,12 @@ import warren.linux.netlink.PayloadWriter;
 final class TableFingerprint {
     // Numbers of `include/uapi/linux/netfilter/nf_tables.h`.
     private static final int NFT_MSG_GETTABLE = 1;
-    private static final int NFT_MSG_GETRULE = 7;
+    static final int NFT_MSG_GETRULE = 7;
     private static final int NFT_MSG_GETSET = 10;
     static final int NFT_MSG_GETSETELEM = 13;
-    private static final int NFTA_RULE_CHAIN = 2;
-    private static final int NFTA_RULE_EXPRESSIONS = 4;
-    private static final int NFTA_EXPR_NAME = 1;
+    static final int NFTA_RULE_CHAIN = 2;
+    static final int NFTA_RULE_EXPRESSIONS = 4;
+    static final int NFTA_EXPR_NAME = 1;
     private static final int NFTA_SET_NAME = 2;
     private static final int NFTA_SET_TIMEOUT = 11;
     static final int NFTA_SET_ELEM_LIST_SET = 2;
@@ -100,7 +100,7 @@ final class TableFingerprint {
     }
 
     private PayloadWriter query() {
-        return Nftables.head(Nftables.NFPROTO_INET).bytes(NFTA_TABLE_NAME, table);
+        return PayloadWriter.netfilter(Nftables.NFPROTO_INET).bytes(NFTA_TABLE_NAME, table);
     }
 
     /// The kernel filters only some kinds of dump by table.

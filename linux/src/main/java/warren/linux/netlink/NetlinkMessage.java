@@ -4,7 +4,9 @@ package warren.linux.netlink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import warren.linux.errno.Errno;
 
 /// One received message: the header's fields and a view of its payload.
 ///
@@ -103,5 +105,28 @@ public final class NetlinkMessage {
     /// A fresh reader at the start of the payload.
     public PayloadReader payload() {
         return new PayloadReader(data, payloadAt, payloadLength, new PayloadReader.Failure());
+    }
+
+    /// Decodes each payload, and leaves out those for which the decoder returns null.
+    ///
+    /// @throws NetlinkException if one is malformed
+    public static <T> List<T> decode(
+            String operation,
+            List<NetlinkMessage> messages,
+            Function<PayloadReader, @Nullable T> decoder)
+            throws NetlinkException {
+        var objects = new ArrayList<T>(messages.size());
+        for (var message : messages) {
+            var payload = message.payload();
+            var object = decoder.apply(payload);
+            if (payload.malformed() != null) {
+                throw new NetlinkException(
+                        operation, Errno.EPROTO, "answer is " + payload.malformed());
+            }
+            if (object != null) {
+                objects.add(object);
+            }
+        }
+        return List.copyOf(objects);
     }
 }

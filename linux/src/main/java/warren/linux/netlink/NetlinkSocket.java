@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.linux.EventFd;
 import warren.linux.Fd;
@@ -122,6 +123,12 @@ public final class NetlinkSocket implements AutoCloseable {
                 request.operation(),
                 Errno.EAGAIN,
                 "changed " + DUMP_ATTEMPTS + " times while it was listed");
+    }
+
+    /// As [#dump(NetlinkRequest)], with [NetlinkMessage#decode].
+    public <T> List<T> dump(NetlinkRequest request, Function<PayloadReader, @Nullable T> decoder)
+            throws IOException {
+        return NetlinkMessage.decode(request.operation(), dump(request), decoder);
     }
 
     /// Lists objects one by one, for tables that are too large for [#dump]. Objects that change

@@ -31,6 +31,12 @@ public final class PayloadWriter {
 
     public PayloadWriter() {}
 
+    /// Starts with `struct nfgenmsg`, as all netfilter messages do: u8 family, u8 version, be16
+    /// res_id.
+    public static PayloadWriter netfilter(int family) {
+        return new PayloadWriter().field8(family).field8(0).field16(0);
+    }
+
     /// Fields of the fixed structure, in the order of the C declaration, padding included.
     public PayloadWriter field8(int value) {
         buffer[reserve(1)] = (byte) value;

@@ -3,7 +3,6 @@ package warren.linux.route;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -192,7 +191,7 @@ public final class Rtnetlink implements AutoCloseable {
         var query = RouteCodec.lookup(destination, mark);
         var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETROUTE, 0, query);
         try {
-            var found = decode(operation, socket.ask(request), RouteCodec::decode);
+            var found = NetlinkMessage.decode(operation, socket.ask(request), RouteCodec::decode);
             return found.isEmpty() ? null : found.getFirst();
         } catch (NetlinkException e) {
             return switch (e.errno()) {
@@ -363,7 +362,7 @@ public final class Rtnetlink implements AutoCloseable {
             throws IOException {
         try {
             var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETLINK, 0, query);
-            var found = decode(operation, socket.ask(request), codec);
+            var found = NetlinkMessage.decode(operation, socket.ask(request), codec);
             return found.isEmpty() ? null : found.getFirst();
         } catch (NetlinkException e) {
             if (e.errno() == Errno.ENODEV) {
@@ -397,28 +396,6 @@ public final class Rtnetlink implements AutoCloseable {
             PayloadWriter query,
             Function<PayloadReader, @Nullable T> decoder)
             throws IOException {
-        String operation = what + " show";
-        return decode(
-                operation, socket.dump(new NetlinkRequest(operation, type, 0, query)), decoder);
-    }
-
-    private static <T> List<T> decode(
-            String operation,
-            List<NetlinkMessage> messages,
-            Function<PayloadReader, @Nullable T> decoder)
-            throws NetlinkException {
-        var objects = new ArrayList<T>(messages.size());
-        for (var message : messages) {
-            var payload = message.payload();
-            var object = decoder.apply(payload);
-            if (payload.malformed() != null) {
-                throw new NetlinkException(
-                        operation, Errno.EPROTO, "answer is " + payload.malformed());
-            }
-            if (object != null) {
-                objects.add(object);
-            }
-        }
-        return List.copyOf(objects);
+        return socket.dump(new NetlinkRequest(what + " show", type, 0, query), decoder);
     }
 }

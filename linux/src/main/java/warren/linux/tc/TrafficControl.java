@@ -2,16 +2,11 @@
 package warren.linux.tc;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.linux.bpf.BpfProgram;
-import warren.linux.errno.Errno;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkConstants;
-import warren.linux.netlink.NetlinkException;
-import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.NetlinkRequest;
 import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
@@ -67,7 +62,7 @@ public final class TrafficControl implements AutoCloseable {
     }
 
     public List<Qdisc> qdiscs() throws IOException {
-        return dump(
+        return socket.dump(
                 new NetlinkRequest("qdisc show", RTM_GETQDISC, 0, header(0, 0, 0, 0)),
                 TrafficControl::qdisc);
     }
@@ -84,7 +79,7 @@ public final class TrafficControl implements AutoCloseable {
 
     private List<Filter> filters(int link, int direction) throws IOException {
         PayloadWriter query = header(link, 0, TC_H_MAJ_MASK | direction, 0);
-        return dump(
+        return socket.dump(
                 new NetlinkRequest("filter show " + link, RTM_GETTFILTER, 0, query),
                 TrafficControl::filter);
     }
@@ -142,23 +137,6 @@ public final class TrafficControl implements AutoCloseable {
                 .field32(handle)
                 .field32(parent)
                 .field32(info);
-    }
-
-    private <T> List<T> dump(NetlinkRequest request, Function<PayloadReader, @Nullable T> decoder)
-            throws IOException {
-        List<T> all = new ArrayList<>();
-        for (NetlinkMessage message : socket.dump(request)) {
-            PayloadReader in = message.payload();
-            T decoded = decoder.apply(in);
-            if (in.malformed() != null) {
-                throw new NetlinkException(
-                        request.operation(), Errno.EPROTO, "response is " + in.malformed());
-            }
-            if (decoded != null) {
-                all.add(decoded);
-            }
-        }
-        return all;
     }
 
     static Qdisc qdisc(PayloadReader in) {
