@@ -19,6 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The machine's first process exits when its standard input is closed, at the latest with this
 /// JVM. All processes, mounts, files, namespaces and interfaces of the machine go with it.
 public final class Machine implements AutoCloseable {
+    /// A script that prints how many packets the kernel has routed. The fast path bypasses routing.
+    public static final String COUNT_FORWARDED =
+            "nstat -asz IpForwDatagrams Ip6OutForwDatagrams | awk '/Forw/ {sum += $2} END {print sum}'";
+
     private static final String FIRST_PROCESS =
             """
             set -e

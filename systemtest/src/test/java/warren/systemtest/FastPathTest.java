@@ -20,6 +20,7 @@ import warren.lab.Await;
 import warren.lab.Capture;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
+import warren.lab.Machine;
 import warren.lab.Running;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
@@ -364,10 +365,6 @@ final class FastPathTest {
     }
 
     private static long forwarded(WarrenNode node) {
-        return node.machine()
-                .sh("nstat -asz IpForwDatagrams Ip6OutForwDatagrams | awk '/Forw/ {print $2}'")
-                .lines()
-                .mapToLong(Long::parseLong)
-                .sum();
+        return Long.parseLong(node.machine().sh(Machine.COUNT_FORWARDED).strip());
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.fastpath;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,11 @@ public final class DestinationTable {
 
     DestinationTable(Store store) {
         this.store = store;
+    }
+
+    /// What the kernel has now.
+    public Map<IpPrefix, Destination> entries() {
+        return Collections.unmodifiableMap(installed);
     }
 
     /// Moves every prefix that differs from the wanted table to the normal path.

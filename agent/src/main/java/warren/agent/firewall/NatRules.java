@@ -11,8 +11,8 @@ final class NatRules {
     /// Masquerades egress. A container never gets the port of the tunnel or the relay: a
     /// new peer would mistake it for this node.
     ///
-    /// So are connections within the overlay that DNAT redirects, as to a published port. Otherwise
-    /// their replies would take the fast path, where nothing translates them back.
+    /// Also masquerades connections within the overlay that DNAT redirects, as to a published port.
+    /// Otherwise their replies would take the fast path, where nothing translates them back.
     static void addMasquerading(NftScript script) {
         script.add(
                 Hook.SOURCE_NAT,

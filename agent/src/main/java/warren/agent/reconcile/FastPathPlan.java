@@ -6,13 +6,11 @@ import java.util.Map;
 import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
-import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.NetworkMap;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.linux.route.MacAddress;
-import warren.linux.route.Route;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -21,8 +19,8 @@ import warren.net.IpPrefix;
 ///
 /// @param tunnel the index of the tunnel's link; 0 if all other nodes take the normal path
 /// @param ports the containers that may use the fast path, by name
-/// @param lans the VXLAN peers that may use it, by their address on the LAN
-record FastPathPlan(int tunnel, Map<String, Port> ports, Map<IpAddress, Route> lans) {
+/// @param lans the VXLAN peers that may use it
+record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination.Lan> lans) {
     /// @param link the host's end of a container's veth pair
     record Port(int link, MacAddress hostMac, MacAddress mac) {}
 
@@ -38,7 +36,7 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<IpAddress, Route> l
             hooks.put(tunnel, FastPath.Hook.TUNNEL);
         }
         ports.values().forEach(port -> hooks.put(port.link, FastPath.Hook.CONTAINER));
-        lans.values().forEach(route -> hooks.put(route.link(), FastPath.Hook.LAN));
+        lans.values().forEach(lan -> hooks.put(lan.link(), FastPath.Hook.LAN));
         return hooks;
     }
 
@@ -84,14 +82,9 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<IpAddress, Route> l
         if (remote == null) {
             return new Destination.Remote(tunnel, mtu, null, false);
         }
-        Route route = lans.get(remote);
-        if (route == null || route.source() == null) {
-            return new Destination.Normal();
-        }
-        MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
-        var lan =
-                new Destination.Lan(
-                        route.link(), route.source(), remote, own, VxlanDevice.mac(peer.address()));
-        return new Destination.Remote(tunnel, mtu, lan, map.usesVxlan(peer.id()));
+        Destination.Lan lan = lans.get(peer.id());
+        return lan == null || !lan.remote().equals(remote)
+                ? new Destination.Normal()
+                : new Destination.Remote(tunnel, mtu, lan, map.usesVxlan(peer.id()));
     }
 }

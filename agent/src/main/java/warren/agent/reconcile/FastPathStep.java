@@ -15,7 +15,6 @@ import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
 import warren.agent.fastpath.TrackedConnections;
-import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.ByteCounts;
@@ -24,11 +23,9 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.NetworkMap;
-import warren.agent.problem.NameList;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
-import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Decides whether the fast path runs, and keeps it from allowing more than the ruleset. If the
@@ -51,6 +48,7 @@ public final class FastPathStep {
     private final FastPathMode mode;
     private final ClusterDescriptor cluster;
     private final TrackedConnections connections;
+    private final ConntrackHandover conntrack;
 
     private volatile @Nullable Loaded loaded;
     private volatile FastPathStatus status;
@@ -58,13 +56,10 @@ public final class FastPathStep {
     /// Null while this agent's programs are off.
     private @Nullable FastPathPlan plan;
 
-    /// The table of the last [#apply].
-    private Map<IpPrefix, Destination> applied = Map.of();
-
     /// False while programs may be attached, including those of an earlier agent.
     private boolean removed;
 
-    /// Why the host's rules forbid the fast path, now and at the last [#apply]; null if allowed.
+    /// See [FastPathVeto#find]: now, and at the last [#apply].
     private @Nullable String veto;
 
     private @Nullable String appliedVeto;
@@ -81,6 +76,7 @@ public final class FastPathStep {
         this.connections =
                 new TrackedConnections(
                         List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())));
+        this.conntrack = new ConntrackHandover(connections);
         this.status = inactive("the agent is starting");
     }
 
@@ -113,27 +109,9 @@ public final class FastPathStep {
 
     /// Withdraws at once if the host's packet filters now need to see container traffic.
     void checkRules(PacketFilter filter) {
-        veto = mode == FastPathMode.OFF ? null : findVeto(filter);
+        veto = FastPathVeto.find(mode, filter);
         if (veto != null) {
             withdraw(veto);
-        }
-    }
-
-    private @Nullable String findVeto(PacketFilter filter) {
-        if (filter.missing().contains(NftFeature.MASQUERADE)) {
-            return NftFeature.MASQUERADE.absence();
-        }
-        if (filter.rejection() != null) {
-            return "the nftables ruleset is outdated";
-        }
-        try {
-            List<String> chains =
-                    mode == FastPathMode.AUTO ? filter.forwardChains() : List.<String>of();
-            return chains.isEmpty()
-                    ? null
-                    : "it would bypass the forward rules in " + NameList.of(chains, 3);
-        } catch (IOException e) {
-            return "cannot read the host's forward rules: " + e.getMessage();
         }
     }
 
@@ -168,7 +146,7 @@ public final class FastPathStep {
     }
 
     /// Call it when a full pass ends before [#apply].
-    void passFailed(PacketFilter filter) {
+    void passFailed(NetworkMap map, PacketFilter filter) {
         if (!filter.isRulesetLoaded()) {
             withdraw("the nftables ruleset is not loaded");
         } else if (mayBeUncontrolled()) {
@@ -176,14 +154,16 @@ public final class FastPathStep {
         } else {
             checkRules(filter);
         }
+        Loaded now = loaded;
+        if (now != null && plan != null) { // what restrict() has moved stays on the normal path
+            conntrack.tableChanged(map, now.fastPath.destinations().entries(), false);
+        }
     }
 
     /// Call it last in a full pass, when the normal path is complete.
     void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
         appliedVeto = veto;
-        if (mode == FastPathMode.OFF) {
-            withdraw("fast-path = off");
-        } else if (veto != null) {
+        if (veto != null) {
             withdraw(veto);
         } else if (map.local().containers().isEmpty()) {
             withdraw("this node has no containers");
@@ -223,30 +203,10 @@ public final class FastPathStep {
         plan = next;
         failure = null;
 
-        forgetMoved(map, table, inherited);
-        applied = table;
+        conntrack.tableChanged(map, table, inherited);
         report(
                 new FastPathStatus(
                         mode.toString(), true, next.ports().size(), with.survey.exclusions()));
-    }
-
-    /// Updates conntrack for the containers and nodes that have moved to the normal path.
-    ///
-    /// @param inherited whether any of them may have been on an earlier agent's fast path
-    private void forgetMoved(NetworkMap map, Map<IpPrefix, Destination> table, boolean inherited) {
-        Destination normal = new Destination.Normal();
-        List<IpPrefix> moved =
-                table.keySet().stream()
-                        .filter(it -> normal.equals(table.get(it)))
-                        .filter(it -> inherited || !normal.equals(applied.getOrDefault(it, normal)))
-                        .toList();
-        if (!moved.isEmpty()) {
-            connections.forget(
-                    address -> {
-                        IpAddress ipv4 = map.ipv4(address);
-                        return ipv4 != null && moved.stream().anyMatch(it -> it.contains(ipv4));
-                    });
-        }
     }
 
     private void fail(IOException e) {
@@ -260,9 +220,8 @@ public final class FastPathStep {
 
     private void withdraw(String reason) {
         plan = null;
-        applied = Map.of();
         if (!removed && remove()) {
-            connections.forget(_ -> true);
+            conntrack.turnedOff();
         }
         report(inactive(reason));
     }

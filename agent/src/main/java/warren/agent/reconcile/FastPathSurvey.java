@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
 import warren.agent.fastpath.TrackedConnections;
@@ -22,6 +23,8 @@ import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.NameList;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
 import warren.linux.route.Route;
@@ -92,8 +95,7 @@ final class FastPathSurvey {
     private Map<String, FastPathPlan.Port> ports(
             NetworkMap map, Snapshot snapshot, Filters filters, long nowNanos) throws IOException {
         Set<IpAddress> held = translated(map);
-        Map<String, Link> links = new HashMap<>();
-        snapshot.links().forEach(link -> links.put(link.name(), link));
+        Map<String, Link> links = snapshot.linksByName();
         Map<Integer, Long> stillWaiting = new HashMap<>();
         Map<String, FastPathPlan.Port> ports = new HashMap<>();
         for (Container container : map.local().containers()) {
@@ -135,10 +137,11 @@ final class FastPathSurvey {
         return translated;
     }
 
-    private Map<IpAddress, Route> lans(NetworkMap map, Snapshot snapshot, Filters filters)
+    private Map<NodeId, Destination.Lan> lans(NetworkMap map, Snapshot snapshot, Filters filters)
             throws IOException {
         Link device = snapshot.link(VxlanDevice.NAME);
-        Map<IpAddress, Route> lans = new HashMap<>();
+        MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
+        Map<NodeId, Destination.Lan> lans = new HashMap<>();
         for (Member peer : map.peers()) {
             IpAddress remote = map.vxlanSender(peer.record());
             if (remote == null || device == null) {
@@ -150,14 +153,21 @@ final class FastPathSurvey {
                 exclude(name, "VXLAN needs Linux 5.13");
             } else if (filters.isForeign(device.index())) {
                 exclude(name, "another program has a qdisc or tc filter on " + VxlanDevice.NAME);
-            } else if (route == null || !isOnEthernet(route, snapshot)) {
+            } else if (route == null || route.source() == null || !isOnEthernet(route, snapshot)) {
                 exclude(
                         name,
                         "VXLAN needs a direct route on an Ethernet link that is neither a bridge nor in a VRF");
             } else if (filters.hasForeignIngress(route.link())) {
                 exclude(name, "another program has an ingress filter on the LAN's link");
             } else {
-                lans.put(remote, route);
+                lans.put(
+                        peer.id(),
+                        new Destination.Lan(
+                                route.link(),
+                                route.source(),
+                                remote,
+                                own,
+                                VxlanDevice.mac(peer.address())));
             }
         }
         return lans;
@@ -169,7 +179,6 @@ final class FastPathSurvey {
         Link link = snapshot.link(route.link());
         return route.type() == Route.Type.UNICAST
                 && route.gateway() == null
-                && route.source() != null
                 && link != null
                 && link.address() != null
                 && link.master() == 0

@@ -287,7 +287,7 @@ public final class Reconciler {
                             "report it with the agent's log"));
         }
         if (!complete) {
-            fastPath.passFailed(firewall.filter());
+            fastPath.passFailed(map.get(), firewall.filter());
         }
         containers.serveDns();
         status.report(found);

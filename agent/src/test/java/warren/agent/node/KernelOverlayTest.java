@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
+import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
 /// The production default from end to end: two unconfigured nodes on a kernel with WireGuard.
@@ -37,10 +38,13 @@ class KernelOverlayTest {
                 agent -> agent.peers().getFirst().rxBytes() >= before + PING_BYTES);
 
         beta.await("the fast path is on", agent -> agent.fastPath().containers() == 1);
-        String routed = "nstat -asz IpForwDatagrams | awk '/Forw/ {print $2}'";
-        String routedBefore = beta.machine().sh(routed);
+
+        String routedBefore = beta.machine().sh(Machine.COUNT_FORWARDED);
         alpha.assertReaches("ca", "10.100.0.3");
-        assertEquals(routedBefore, beta.machine().sh(routed), "packets on the normal path");
+        assertEquals(
+                routedBefore,
+                beta.machine().sh(Machine.COUNT_FORWARDED),
+                "packets on the normal path");
         for (WarrenNode node : List.of(alpha, beta)) {
             assertEquals("kernel", node.control().status().node().tunnel());
             assertTrue(node.machine().sh("ip -j link show type wireguard").contains("\"wg0\""));

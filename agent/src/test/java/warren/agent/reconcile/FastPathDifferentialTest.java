@@ -43,8 +43,8 @@ class FastPathDifferentialTest {
             RandomPackets packets = new RandomPackets(SEED, true);
             for (int i = 0; i < count; i++) {
                 RandomPackets.Packet packet = packets.next();
-                normal.inject(packet.link(), packet.bytes().array());
-                fast.inject(packet.link(), packet.bytes().array());
+                normal.inject(packet);
+                fast.inject(packet);
                 collect(normal, -1, surplus);
                 collect(fast, 1, surplus);
             }

@@ -110,20 +110,35 @@ class FastPathStepTest {
     @Test
     void conntrackForgetsOnlyTheConnectionsThatLeaveTheFastPath() throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
-        node.sh("ip link delete wrfast; sysctl -qw net.netfilter.nf_conntrack_checksum=0");
-        for (int i = 0; i < 100; i++) {
-            for (String source : List.of(LOCAL, "10.100.4.3")) {
-                RandomPackets.Packet packet = packets.fromContainer(source, REMOTE);
-                node.inject(packet.link(), packet.bytes().array());
-            }
-        }
-        node.pass();
+        trackConnections();
         assertEquals(Set.of(2, 3), node.tcpInitiators());
 
         node.sh("tc qdisc add dev " + WiredNode.container(LOCAL).hostInterface() + " root pfifo");
         node.pass();
 
         assertEquals(Set.of(3), node.tcpInitiators());
+    }
+
+    @Test
+    void conntrackAlsoForgetsThemIfThePassFails() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        trackConnections();
+
+        node.distrust();
+        assertEquals(Set.of(2, 3), node.tcpInitiators());
+        node.failPass(false);
+
+        assertEquals(Set.of(), node.tcpInitiators());
+    }
+
+    /// Opens connections from two containers on the normal path, and turns the fast path on again.
+    private void trackConnections() throws IOException {
+        node.sh("ip link delete wrfast; sysctl -qw net.netfilter.nf_conntrack_checksum=0");
+        for (int i = 0; i < 100; i++) {
+            node.inject(packets.fromContainer(LOCAL, REMOTE));
+            node.inject(packets.fromContainer("10.100.4.3", REMOTE));
+        }
+        node.pass();
     }
 
     @Test
@@ -201,7 +216,7 @@ class FastPathStepTest {
 
     /// The links on which the packet leaves. Starting a process gives the kernel time to finish.
     private List<String> outputOf(RandomPackets.Packet packet) throws IOException {
-        node.inject(packet.link(), packet.bytes().array());
+        node.inject(packet);
         node.sh("true");
         List<String> links = new ArrayList<>();
         node.drain((link, _) -> links.add(link));

@@ -2,6 +2,7 @@
 package warren.agent.reconcile;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +16,12 @@ import warren.net.IpAddress;
 
 /// Packets for a [WiredNode]. Each field is usually right, and sometimes forged or malformed.
 final class RandomPackets {
-    record Packet(String link, ByteBuffer bytes) {}
+    /// @param offload a `struct virtio_net_hdr`
+    record Packet(String link, ByteBuffer bytes, ByteBuffer offload) {
+        Packet(String link, ByteBuffer bytes) {
+            this(link, bytes, ByteBuffer.allocate(WiredNode.OFFLOAD_BYTES));
+        }
+    }
 
     private static final List<String> REMOTE =
             List.of(
@@ -33,6 +39,10 @@ final class RandomPackets {
     private static final int VNI = VxlanDevice.vni(NodeAddress.nodes(TestNodes.CLUSTER));
     private static final int TCP = 6;
     private static final int UDP = 17;
+    private static final byte NEEDS_CHECKSUM = 1;
+    private static final byte GSO_TCPV4 = 1;
+    private static final byte GSO_TCPV6 = 4;
+    private static final byte GSO_UDP_L4 = 5;
 
     private final Random random;
     private final boolean faulty;
@@ -53,7 +63,10 @@ final class RandomPackets {
                             ByteBuffer.wrap(
                                     ip(usually(any(REMOTE), any(ALL)), usually(local, any(ALL)))));
             case 1 -> vxlan(usually(any(REMOTE.subList(0, 4)), any(ALL)), usually(local, any(ALL)));
-            default -> fromContainer(local, any(ALL));
+            default ->
+                    random.nextInt(10) == 0
+                            ? batch(local, any(ALL))
+                            : fromContainer(local, any(ALL));
         };
     }
 
@@ -65,6 +78,34 @@ final class RandomPackets {
                                 WiredNode.HOST_MAC,
                                 new MacAddress(0x0a),
                                 ip(usually(source, any(ALL)), destination))));
+    }
+
+    /// A packet for segmentation offload, with segments of about some MTU. It is longer than a
+    /// page, so the kernel keeps most of it outside the linear part of its buffer.
+    private Packet batch(String source, String destination) {
+        boolean ipv4 = random.nextBoolean();
+        boolean tcp = random.nextBoolean();
+        int protocol = tcp ? TCP : UDP;
+        byte[] payload = transport(protocol, 5000);
+        byte[] ip =
+                ipv4
+                        ? ipv4(
+                                IpAddress.parse(source),
+                                IpAddress.parse(destination),
+                                protocol,
+                                payload)
+                        : ipv6(source, destination, protocol, payload);
+        int header = ipv4 ? 20 : 40;
+        int mtu = any(List.of(1250, 1280, 1420)) + random.nextInt(3) - 1;
+        ByteBuffer offload =
+                ByteBuffer.allocate(WiredNode.OFFLOAD_BYTES).order(ByteOrder.nativeOrder());
+        offload.put(NEEDS_CHECKSUM).put(tcp ? (ipv4 ? GSO_TCPV4 : GSO_TCPV6) : GSO_UDP_L4);
+        offload.putChar((char) 14).putChar((char) (mtu - header - (tcp ? 24 : 8)));
+        offload.putChar((char) (14 + header)).putChar((char) (tcp ? 16 : 6));
+        return new Packet(
+                source,
+                ByteBuffer.wrap(frame(WiredNode.HOST_MAC, new MacAddress(0x0a), ip)),
+                offload);
     }
 
     Packet vxlan(String source, String destination) {
@@ -100,7 +141,12 @@ final class RandomPackets {
         ByteBuffer frame = ByteBuffer.allocate(18 + ip.length);
         for (long mac :
                 List.of(
-                        usually(to.bits(), any(List.of(0x0200_0000_0099L, 0xffff_ffff_ffffL))),
+                        usually(
+                                to.bits(),
+                                any(
+                                        List.of(
+                                                to.bits() ^ 1L << random.nextInt(48),
+                                                0xffff_ffff_ffffL))),
                         from.bits())) {
             frame.putChar((char) (mac >>> 32)).putInt((int) mac);
         }

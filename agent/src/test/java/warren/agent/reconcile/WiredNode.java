@@ -49,6 +49,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
+import warren.lab.Machine;
 import warren.linux.Fd;
 import warren.linux.conntrack.ConnectionTable;
 import warren.linux.libc.FileCalls;
@@ -95,7 +96,12 @@ final class WiredNode implements AutoCloseable {
     private static final String QUIET =
             "table inet quiet { chain outgoing { type filter hook output priority -500; meta l4proto { icmp, icmpv6 } drop; }; }\n";
 
+    /// The size of `struct virtio_net_hdr`, which precedes each frame on the sockets.
+    static final int OFFLOAD_BYTES = 10;
+
     private static final int AF_PACKET = 17;
+    private static final int SOL_PACKET = 263;
+    private static final int PACKET_VNET_HDR = 15;
     private static final short ALL_PROTOCOLS = Short.reverseBytes((short) 3);
 
     private final NetworkNamespace host = NetworkNamespace.createUnnamed();
@@ -258,6 +264,8 @@ final class WiredNode implements AutoCloseable {
                                         SocketCalls.SOCK_RAW | SocketCalls.SOCK_CLOEXEC,
                                         0));
                 sockets.put(name, socket);
+                assertEquals(
+                        0, SocketCalls.setsockopt(socket.number(), SOL_PACKET, PACKET_VNET_HDR, 1));
                 MemorySegment address = arena.allocate(20, 4); // struct sockaddr_ll
                 address.asByteBuffer()
                         .order(ByteOrder.nativeOrder())
@@ -331,7 +339,7 @@ final class WiredNode implements AutoCloseable {
                     if (loadRuleset) {
                         firewall.secure(map, kernel.snapshot(), List.of(TRUSTED));
                     }
-                    fastPath.passFailed(filter);
+                    fastPath.passFailed(map.get(), filter);
                 });
     }
 
@@ -356,15 +364,16 @@ final class WiredNode implements AutoCloseable {
     }
 
     /// Sends a frame, or an IP packet from the tunnel. The kernel refuses some malformed ones.
-    void inject(String link, byte[] bytes) {
-        MemorySegment.copy(bytes, 0, buffer, ValueLayout.JAVA_BYTE, 0, bytes.length);
-        if (link.equals(TUNNEL)) {
-            var _ = FileCalls.write(tun.fd().number(), buffer, 0, bytes.length);
+    void inject(RandomPackets.Packet packet) {
+        byte[] bytes = packet.bytes().array();
+        buffer.asByteBuffer().put(packet.offload().array()).put(bytes);
+        if (packet.link().equals(TUNNEL)) {
+            var _ = FileCalls.write(tun.fd().number(), buffer, OFFLOAD_BYTES, bytes.length);
         } else {
             var _ =
                     SocketCalls.sendto(
-                            sockets.get(link).number(),
-                            buffer.asSlice(0, bytes.length),
+                            sockets.get(packet.link()).number(),
+                            buffer.asSlice(0, OFFLOAD_BYTES + bytes.length),
                             0,
                             MemorySegment.NULL);
         }
@@ -385,7 +394,9 @@ final class WiredNode implements AutoCloseable {
                                                     SocketCalls.MSG_DONTWAIT))
                                     > 0; ) {
                         receiver.accept(
-                                link, buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+                                link,
+                                buffer.asSlice(OFFLOAD_BYTES, length - OFFLOAD_BYTES)
+                                        .toArray(ValueLayout.JAVA_BYTE));
                     }
                 });
     }
@@ -401,10 +412,7 @@ final class WiredNode implements AutoCloseable {
 
     /// How many packets have taken the normal path.
     long forwarded() throws IOException {
-        return sh("nstat -asz IpForwDatagrams Ip6OutForwDatagrams | awk '/Forw/ {print $2}'")
-                .lines()
-                .mapToLong(Long::parseLong)
-                .sum();
+        return Long.parseLong(sh(Machine.COUNT_FORWARDED).strip());
     }
 
     @Override
