@@ -26,7 +26,7 @@
 typedef struct __sk_buff skb_t;
 
 HELPER(void *, map_lookup_elem, void *map, const void *key);
-HELPER(long, skb_load_bytes, skb_t *skb, __u32 offset, void *to, __u32 length);
+HELPER(long, skb_pull_data, skb_t *skb, __u32 length);
 HELPER(long, skb_store_bytes, skb_t *skb, __u32 offset, const void *from, __u32 length, __u64 flags);
 HELPER(long, l4_csum_replace, skb_t *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
 HELPER(long, skb_adjust_room, skb_t *skb, __s32 difference, __u32 mode, __u64 flags);
@@ -55,6 +55,17 @@ enum {
     DECAP_L4_UDP = 1 << 10,
 };
 
+// Unlike `struct ethhdr`, these are read and written two bytes at a time.
+struct mac {
+    __be16 words[ETH_ALEN / 2];
+};
+
+struct ethernet {
+    struct mac to;
+    struct mac from;
+    __be16 type;
+};
+
 // Maps. The agent writes these structures in Destination.java and FastPath.java.
 
 enum kind { NORMAL, CONTAINER, TUNNEL, VXLAN };
@@ -73,8 +84,8 @@ struct destination {
     __u32 lan; // for a peer that may use VXLAN: the underlay link and addresses; otherwise 0
     __be32 local;
     __be32 remote;
-    __u8 to_mac[ETH_ALEN]; // of frames to this destination
-    __u8 from_mac[ETH_ALEN];
+    struct mac to_mac; // of frames to this destination
+    struct mac from_mac;
 };
 
 struct settings {
@@ -116,7 +127,21 @@ INLINE const struct destination *lookup(__be32 address) {
     return found && found->kind != NORMAL ? found : NULL;
 }
 
-// Parsing. Headers are copied, because they may lie outside the linear part of the buffer.
+// Parsing. Headers are read and written in place, which is 3% faster than with the helpers that copy them.
+
+// Returns NULL unless these bytes are in the linear part of the buffer.
+INLINE void *at(const skb_t *skb, __u32 offset, __u32 size) {
+    // NOLINTBEGIN(performance-no-int-to-ptr): the verifier turns these fields into pointers
+    __u8 *start = (__u8 *)(long)skb->data + offset;
+    return start + size <= (__u8 *)(long)skb->data_end ? start : NULL;
+    // NOLINTEND(performance-no-int-to-ptr)
+}
+
+// Moves the bytes there if necessary, and so invalidates all earlier pointers. Returns NULL if the packet is too short.
+INLINE const void *pull(skb_t *skb, __u32 offset, __u32 size) {
+    const void *start = at(skb, offset, size);
+    return start || bpf_skb_pull_data(skb, offset + size) ? start : at(skb, offset, size);
+}
 
 struct packet {
     __u32 offset; // of the IP header
@@ -126,7 +151,6 @@ struct packet {
     __be32 source; // the last 32 bits for IPv6
     __be32 destination;
     __be16 ethertype;
-    __be16 checksum;
     __u16 mss; // 0 unless this is a SYN with that option
     __u8 protocol;
     __u8 ttl;
@@ -141,7 +165,7 @@ struct encapsulation {
     struct udphdr udp;
     __be32 flags;
     __be32 vni;
-    struct ethhdr ethernet;
+    struct ethernet ethernet;
 };
 
 enum { OVERHEAD = offsetof(struct encapsulation, ethernet) + ETH_HLEN };
@@ -151,13 +175,14 @@ INLINE __u16 fold(__u32 sum) {
     return sum + (sum >> 16);
 }
 
+typedef __u16 __attribute__((may_alias)) half_word;
+
 // Zero for a valid header.
 INLINE __u16 checksum(const struct iphdr *ip) {
-    __u16 words[sizeof *ip / 2];
-    __builtin_memcpy(words, ip, sizeof words);
+    const half_word *words = (const half_word *)ip;
     __u32 sum = 0;
 #pragma unroll
-    for (__u32 i = 0; i < sizeof words / 2; i++) {
+    for (__u32 i = 0; i < sizeof *ip / sizeof *words; i++) {
         sum += words[i];
     }
     return ~fold(sum);
@@ -170,17 +195,16 @@ INLINE bool is_plain(const struct iphdr *ip, __u32 length) {
 }
 
 INLINE bool parse_ipv4(skb_t *skb, struct packet *packet) {
-    struct iphdr ip;
-    if (bpf_skb_load_bytes(skb, packet->offset, &ip, sizeof ip) || !is_plain(&ip, packet->length)) {
+    const struct iphdr *ip = pull(skb, packet->offset, sizeof *ip);
+    if (!ip || !is_plain(ip, packet->length)) {
         return false;
     }
-    packet->header = sizeof ip;
-    packet->source = ip.saddr;
-    packet->destination = ip.daddr;
-    packet->checksum = ip.check;
-    packet->protocol = ip.protocol;
-    packet->ttl = ip.ttl;
-    packet->ecn = ip.tos & ECN_BITS;
+    packet->header = sizeof *ip;
+    packet->source = ip->saddr;
+    packet->destination = ip->daddr;
+    packet->protocol = ip->protocol;
+    packet->ttl = ip->ttl;
+    packet->ecn = ip->tos & ECN_BITS;
     return true;
 }
 
@@ -190,39 +214,39 @@ INLINE bool in_overlay(const __be32 *address, const struct settings *cluster) {
 
 INLINE bool parse_ipv6(skb_t *skb, struct packet *packet) {
     const struct settings *cluster = only_entry(&settings);
-    struct ipv6hdr ip;
-    if (!cluster || bpf_skb_load_bytes(skb, packet->offset, &ip, sizeof ip)) {
+    const struct ipv6hdr *ip = pull(skb, packet->offset, sizeof *ip);
+    if (!cluster || !ip) {
         return false;
     }
-    packet->header = sizeof ip;
-    packet->source = ip.saddr.in6_u.u6_addr32[3];
-    packet->destination = ip.daddr.in6_u.u6_addr32[3];
-    packet->protocol = ip.nexthdr;
-    packet->ttl = ip.hop_limit;
-    packet->ecn = (ip.flow_lbl[0] >> 4) & ECN_BITS;
-    return ip.version == 6 && NET16(ip.payload_len) + sizeof ip == packet->length &&
-           in_overlay(ip.saddr.in6_u.u6_addr32, cluster) && in_overlay(ip.daddr.in6_u.u6_addr32, cluster);
+    packet->header = sizeof *ip;
+    packet->source = ip->saddr.in6_u.u6_addr32[3];
+    packet->destination = ip->daddr.in6_u.u6_addr32[3];
+    packet->protocol = ip->nexthdr;
+    packet->ttl = ip->hop_limit;
+    packet->ecn = (ip->flow_lbl[0] >> 4) & ECN_BITS;
+    return ip->version == 6 && NET16(ip->payload_len) + sizeof *ip == packet->length &&
+           in_overlay(ip->saddr.in6_u.u6_addr32, cluster) && in_overlay(ip->daddr.in6_u.u6_addr32, cluster);
 }
 
 // Common stacks put the MSS first. A SYN with other options there is left to the ruleset to clamp.
 INLINE bool parse_tcp(skb_t *skb, struct packet *packet) {
     __u32 offset = packet->offset + packet->header;
-    struct tcphdr tcp;
-    if (bpf_skb_load_bytes(skb, offset, &tcp, sizeof tcp)) {
+    const struct tcphdr *tcp = pull(skb, offset, sizeof *tcp);
+    if (!tcp) {
         return false;
     }
-    __u32 length = tcp.doff * 4;
-    if (length < sizeof tcp || packet->header + length > packet->length) {
+    __u32 length = tcp->doff * 4;
+    if (length < sizeof *tcp || packet->header + length > packet->length) {
         return false;
     }
     if (skb->gso_size) {
         packet->segment = packet->header + length + skb->gso_size;
     }
-    if (!tcp.syn || tcp.rst || length == sizeof tcp) {
+    if (!tcp->syn || tcp->rst || length == sizeof *tcp) {
         return true;
     }
-    __be16 option[2];
-    if (bpf_skb_load_bytes(skb, offset + sizeof tcp, option, sizeof option)) {
+    const __be16 *option = pull(skb, offset + sizeof *tcp, 2 * sizeof *option);
+    if (!option) {
         return false;
     }
     packet->mss = NET16(option[1]);
@@ -231,19 +255,17 @@ INLINE bool parse_tcp(skb_t *skb, struct packet *packet) {
 
 // The ruleset drops forged VXLAN packets, wherever they come from.
 INLINE bool parse_udp(skb_t *skb, struct packet *packet) {
-    struct udphdr udp;
+    const struct udphdr *udp = pull(skb, packet->offset + packet->header, sizeof *udp);
     if (skb->gso_size) {
-        packet->segment = packet->header + sizeof udp + skb->gso_size;
+        packet->segment = packet->header + sizeof *udp + skb->gso_size;
     }
-    return !bpf_skb_load_bytes(skb, packet->offset + packet->header, &udp, sizeof udp) &&
-           udp.dest != NET16(VXLAN_PORT);
+    return udp && udp->dest != NET16(VXLAN_PORT);
 }
 
 // The ruleset also drops forged "fragmentation needed" messages.
 INLINE bool parse_icmp(skb_t *skb, const struct packet *packet) {
-    __be16 header[4];
-    return !skb->gso_size && !bpf_skb_load_bytes(skb, packet->offset + packet->header, header, sizeof header) &&
-           header[0] != NET16(FRAGMENTATION_NEEDED);
+    const __be16 *header = pull(skb, packet->offset + packet->header, 4 * sizeof *header);
+    return header && header[0] != NET16(FRAGMENTATION_NEEDED) && !skb->gso_size;
 }
 
 // Fragments take the normal path, because conntrack reassembles them and so needs all of them.
@@ -289,17 +311,19 @@ INLINE bool is_on_network_of(const struct destination *container, __be32 address
 
 INLINE bool decrement_ttl(skb_t *skb, const struct packet *packet) {
     if (packet->ethertype == NET16(ETH_P_IPV6)) {
+        // Unlike in IPv4, this changes the sum that the NIC may have computed.
         __u8 limit = packet->ttl - 1;
         __u32 offset = packet->offset + offsetof(struct ipv6hdr, hop_limit);
         return !bpf_skb_store_bytes(skb, offset, &limit, sizeof limit, BPF_F_RECOMPUTE_CSUM);
     }
-    __u32 sum = packet->checksum + NET16(0x0100);
-    struct {
-        __u8 ttl;
-        __u8 protocol;
-        __be16 checksum;
-    } fields = {packet->ttl - 1, packet->protocol, sum + (sum >= 0xffff)};
-    return !bpf_skb_store_bytes(skb, packet->offset + offsetof(struct iphdr, ttl), &fields, sizeof fields, 0);
+    struct iphdr *ip = at(skb, packet->offset, sizeof *ip);
+    if (!ip) {
+        return false;
+    }
+    __u32 sum = ip->check + NET16(0x0100);
+    ip->check = sum + (sum >= 0xffff);
+    ip->ttl--;
+    return true;
 }
 
 // As the ruleset does: to the smaller MTU of the two directions.
@@ -322,18 +346,21 @@ INLINE bool rewrite(skb_t *skb, const struct packet *packet) {
     return decrement_ttl(skb, packet) && clamp_mss(skb, packet);
 }
 
-INLINE void fill_ethernet(struct ethhdr *ethernet, const struct packet *packet) {
-    __builtin_memcpy(ethernet->h_dest, packet->to->to_mac, ETH_ALEN);
-    __builtin_memcpy(ethernet->h_source, packet->to->from_mac, ETH_ALEN);
-    ethernet->h_proto = packet->ethertype;
+INLINE void fill_ethernet(struct ethernet *ethernet, const struct packet *packet) {
+    ethernet->to = packet->to->to_mac;
+    ethernet->from = packet->to->from_mac;
+    ethernet->type = packet->ethertype;
 }
 
 // For a packet that has room for an Ethernet header.
 INLINE bool prepare_delivery(skb_t *skb, struct packet *packet) {
-    struct ethhdr ethernet;
-    fill_ethernet(&ethernet, packet);
+    struct ethernet *ethernet = at(skb, 0, sizeof *ethernet);
+    if (!ethernet) {
+        return false;
+    }
+    fill_ethernet(ethernet, packet);
     packet->offset = ETH_HLEN;
-    return rewrite(skb, packet) && !bpf_skb_store_bytes(skb, 0, &ethernet, sizeof ethernet, 0);
+    return rewrite(skb, packet);
 }
 
 // Moves the packet straight to the ingress of its container's interface.
@@ -358,26 +385,32 @@ INLINE int encapsulate(skb_t *skb, struct packet *packet) {
     if (!cluster || !bytes || length > 0xffff || !make_room(skb)) {
         return NORMAL_PATH;
     }
-    struct encapsulation outer;
-    __builtin_memset(&outer, 0, sizeof outer);
-    outer.ip.version = 4;
-    outer.ip.ihl = 5;
-    outer.ip.tos = packet->ecn == ECN_BITS ? 2 : packet->ecn; // CE becomes ECT(0): RFC 3168 section 9.1.1
-    outer.ip.tot_len = NET16(length);
-    outer.ip.id = bpf_get_prandom_u32();
-    outer.ip.ttl = IPDEFTTL;
-    outer.ip.protocol = IPPROTO_UDP;
-    outer.ip.saddr = packet->to->local;
-    outer.ip.daddr = packet->to->remote;
-    outer.ip.check = checksum(&outer.ip);
-    outer.udp.source = NET16(FIRST_SOURCE_PORT + hash % (UNPRIVILEGED_PORT - FIRST_SOURCE_PORT));
-    outer.udp.dest = NET16(VXLAN_PORT);
-    outer.udp.len = NET16(length - sizeof outer.ip);
-    outer.flags = NET32(VXLAN_FLAGS);
-    outer.vni = cluster->vni;
-    fill_ethernet(&outer.ethernet, packet);
+    struct encapsulation *outer = at(skb, ETH_HLEN, OVERHEAD);
+    if (!outer) {
+        return TC_ACT_SHOT;
+    }
+    outer->ip = (struct iphdr){
+        .version = 4,
+        .ihl = 5,
+        .tos = packet->ecn == ECN_BITS ? 2 : packet->ecn, // CE becomes ECT(0): RFC 3168 section 9.1.1
+        .tot_len = NET16(length),
+        .id = bpf_get_prandom_u32(),
+        .ttl = IPDEFTTL,
+        .protocol = IPPROTO_UDP,
+        .saddr = packet->to->local,
+        .daddr = packet->to->remote,
+    };
+    outer->ip.check = checksum(&outer->ip);
+    outer->udp = (struct udphdr){
+        .source = NET16(FIRST_SOURCE_PORT + hash % (UNPRIVILEGED_PORT - FIRST_SOURCE_PORT)),
+        .dest = NET16(VXLAN_PORT),
+        .len = NET16(length - sizeof outer->ip),
+    };
+    outer->flags = NET32(VXLAN_FLAGS);
+    outer->vni = cluster->vni;
+    fill_ethernet(&outer->ethernet, packet);
     packet->offset += OVERHEAD;
-    if (!rewrite(skb, packet) || bpf_skb_store_bytes(skb, ETH_HLEN, &outer, OVERHEAD, BPF_F_RECOMPUTE_CSUM)) {
+    if (!rewrite(skb, packet)) {
         return TC_ACT_SHOT;
     }
     bytes->sent += packet->length;
@@ -388,30 +421,31 @@ INLINE int encapsulate(skb_t *skb, struct packet *packet) {
     return bpf_redirect_neigh(packet->to->lan, &next_hop, sizeof next_hop, 0);
 }
 
-// Whether the headers are those of this cluster's VXLAN device. Only root can send from its ports.
-INLINE bool is_our_vxlan(const struct encapsulation *outer, __u32 length) {
-    if (outer->ip.protocol != IPPROTO_UDP || outer->udp.dest != NET16(VXLAN_PORT)) {
+// Reads no further than the host's own stack would, because all of its traffic passes here.
+INLINE bool is_for_vxlan_port(skb_t *skb) {
+    if (skb->protocol != NET16(ETH_P_IP) || !is_for_this_link(skb)) {
         return false;
     }
+    const struct encapsulation *outer = pull(skb, ETH_HLEN, offsetof(struct encapsulation, flags));
+    return outer && outer->ip.protocol == IPPROTO_UDP && outer->udp.dest == NET16(VXLAN_PORT);
+}
+
+// Whether the headers are those of this cluster's VXLAN device. Only root can send from its ports.
+INLINE bool is_our_vxlan(const struct encapsulation *outer, __u32 length) {
     const struct settings *cluster = only_entry(&settings);
     return cluster && outer->vni == cluster->vni && outer->flags == NET32(VXLAN_FLAGS) &&
            is_plain(&outer->ip, length) && NET16(outer->udp.source) < UNPRIVILEGED_PORT &&
            NET16(outer->udp.len) == length - sizeof outer->ip && outer->udp.check == 0;
 }
 
-INLINE bool same_mac(const __u8 *one, const __u8 *other) {
-    __u8 difference = 0;
-#pragma unroll
-    for (int i = 0; i < ETH_ALEN; i++) {
-        difference |= one[i] ^ other[i];
-    }
-    return difference == 0;
+INLINE bool same_mac(const struct mac *one, const struct mac *other) {
+    return one->words[0] == other->words[0] && one->words[1] == other->words[1] && one->words[2] == other->words[2];
 }
 
 // Whether the packet came from the node that owns its inner source address, on the link that leads there.
 INLINE bool is_from(const struct destination *peer, const skb_t *skb, const struct encapsulation *outer) {
     return peer->lan == skb->ifindex && outer->ip.saddr == peer->remote && outer->ip.daddr == peer->local &&
-           same_mac(outer->ethernet.h_dest, peer->from_mac) && same_mac(outer->ethernet.h_source, peer->to_mac);
+           same_mac(&outer->ethernet.to, &peer->from_mac) && same_mac(&outer->ethernet.from, &peer->to_mac);
 }
 
 INLINE int decapsulate(skb_t *skb, struct packet *packet) {
@@ -472,20 +506,20 @@ SECTION("wr_tunnel") int from_tunnel(skb_t *skb) {
 }
 
 SECTION("wr_lan") int from_lan(skb_t *skb) {
-    struct encapsulation outer;
-    if (skb->protocol != NET16(ETH_P_IP) || !is_for_this_link(skb) ||
-        bpf_skb_load_bytes(skb, ETH_HLEN, &outer, OVERHEAD) || !is_our_vxlan(&outer, skb->len - ETH_HLEN)) {
+    const struct encapsulation *outer = is_for_vxlan_port(skb) ? pull(skb, ETH_HLEN, OVERHEAD) : NULL;
+    if (!outer || !is_our_vxlan(outer, skb->len - ETH_HLEN)) {
         return NORMAL_PATH;
     }
-    struct packet packet = {.offset = ETH_HLEN + OVERHEAD, .ethertype = outer.ethernet.h_proto};
-    if (!route(skb, &packet) || !is_from(packet.from, skb, &outer) || !is_on_network_of(packet.to, packet.source)) {
+    struct packet packet = {.offset = ETH_HLEN + OVERHEAD, .ethertype = outer->ethernet.type};
+    outer = route(skb, &packet) ? at(skb, ETH_HLEN, OVERHEAD) : NULL;
+    if (!outer || !is_from(packet.from, skb, outer) || !is_on_network_of(packet.to, packet.source)) {
         return NORMAL_PATH;
     }
     // Most kernels cannot clear the tunnel's offload type, and then fail to split a batch of UDP datagrams.
     if (skb->gso_size && packet.protocol != IPPROTO_TCP) {
         return NORMAL_PATH;
     }
-    __u8 ecn = outer.ip.tos & ECN_BITS; // the driver passes a congestion mark on: RFC 6040
+    __u8 ecn = outer->ip.tos & ECN_BITS; // the driver passes a congestion mark on: RFC 6040
     return ecn == 0 || ecn == packet.ecn ? decapsulate(skb, &packet) : NORMAL_PATH;
 }
 

@@ -12,6 +12,7 @@ enum CpuCost {
             "Conntrack and NAT",
             "(__)?nf_(conntrack|ct|nat)_.*|nf_confirm|ipv[46]_(confirm|conntrack_.*|defrag)"),
     HOOKS("Calling hooks", "nf_hook_slow.*"),
+    FAST_PATH("Fast path", "bpf_prog_.*|cls_bpf_classify|tcf_classify|tc_run"),
     CIPHER("Kernel cipher", ".*(chacha|poly1305).*"),
     /// The callers of these functions do not count: an interrupt runs on top of any code, and the
     /// bridge's hooks forward packets themselves.

@@ -14,6 +14,7 @@ class CpuCostTest {
         "NFTABLES, nft_do_chain nf_nat_inet_fn nf_hook_slow",
         "CONNTRACK, __siphash_unaligned nf_conntrack_in nf_hook_slow ip_rcv",
         "HOOKS, nf_hook_slow ip_rcv",
+        "FAST_PATH, trie_lookup_elem bpf_prog_56b199bbdb29a0b9_wr_lan cls_bpf_classify handle_softirqs",
         "CIPHER, chacha_8block_xor_avx2 wg_packet_encrypt_worker",
         "KERNEL, veth_xmit br_nf_forward_finish nf_hook_slow",
         "KERNEL, ip_rcv handle_softirqs nf_conntrack_in",
