@@ -19,8 +19,10 @@ public final class LoadedObject implements AutoCloseable {
         try {
             return loadOnce(object);
         } catch (ErrnoException e) {
-            // Before Linux 5.11, maps and programs count as locked memory.
-            if (e.errno() != Errno.EPERM || ProcessCalls.unlimitLockedMemory() < 0) {
+            // Before Linux 5.11, the maps and programs of all of a user's processes count as locked
+            // memory. A device map that exceeds the limit fails with EINVAL.
+            boolean overLimit = e.errno() == Errno.EPERM || e.errno() == Errno.EINVAL;
+            if (!overLimit || ProcessCalls.unlimitLockedMemory() < 0) {
                 throw e;
             }
             return loadOnce(object);
