@@ -121,6 +121,15 @@ check_units() {
     journalctl -t warren --output=cat PRIORITY=6 | has '^INFO .*agent ready'
     not warren teardown
     reaches_remote
+    await takes_fast_path
+}
+
+# The agent has loaded the program from inside its sandbox, so the kernel routes nothing.
+takes_fast_path() {
+    local before
+    before=$(nstat -asz IpForwDatagrams)
+    warren status | has '^fast path +active' && reaches_remote ip netns exec local &&
+        [[ $(nstat -asz IpForwDatagrams) == "$before" ]]
 }
 
 # Docker contacts every plugin socket, and must not hang on that of an agent that cannot start.
@@ -178,6 +187,7 @@ upgrade_with_kernel_tunnel() {
     under_ping 0 dpkg -i next.deb
     has -zx "WARREN_BUILD=$(</usr/lib/warren/build)" "/proc/$(systemctl show -P MainPID warren)/environ"
     check_container
+    await takes_fast_path
     await is_healthy
 }
 
@@ -246,6 +256,7 @@ install_and_await_tunnel() {
 
 remove_package() {
     in_web nft list tables | has warren_dns
+    tc qdisc | has clsact
     systemctl stop peer # deleting /run/warren would detach its mount there
     dpkg --remove warren
     check_kernel_is_clean
@@ -256,6 +267,7 @@ remove_package() {
 
 check_kernel_is_clean() {
     ip -o link | not has 'alias warren|: w[rx]'
+    tc qdisc | not has clsact
     ip link show wg0 >/dev/null
     routes | empty
     { ip -4 rule && ip -6 rule; } | diff /srv/rules -
@@ -325,5 +337,6 @@ upgrade_old_package() {
     under_ping 0 dpkg -i warren.deb
     nerdctl_finds_bridge
     cmp /etc/cni/net.d/10-warren.conflist /srv/conflist
+    await takes_fast_path
     await is_healthy
 }
