@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.config.FastPathMode;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -88,7 +89,8 @@ record Doctor(
         }
         report.add(mtu(map.get()));
         FastPathStatus fast = fastPath.get();
-        report.add(new CheckResult("fast path", fast.summary(), fast.active(), List.of()));
+        boolean asConfigured = fast.active() || fast.mode().equals(FastPathMode.OFF.toString());
+        report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
             names.check().forEach(result -> report.addTest(here, result));
         }
