@@ -175,6 +175,57 @@ final class FastPathTest {
         }
     }
 
+    /// As when the host's firewall is restarted. Only the entry that conntrack had before tells the
+    /// rules that the server's next packet is a reply.
+    @Test
+    @Order(3)
+    void aDownloadSurvivesWhileRulesForItsPortAreAbsent() {
+        String rules =
+                "nft 'table inet own { chain forward { type filter hook forward priority 0; ct state established accept; tcp dport 90 accept; tcp sport 90 drop; }; }'";
+        String send =
+                "echo 1; until [ -e /run/second ]; do sleep 0.1; done; seq 2000000; until [ -e /run/third ]; do sleep 0.1; done; echo end";
+        b.machine().write("/run/send", send);
+        b.machine()
+                .sh(
+                        "ip netns exec cb setsid -f busybox nc -l -p 90 -e sh /run/send >/dev/null 2>&1");
+        Await.until(
+                "it listens",
+                () -> b.inContainer("cb", "ss", "-Hltn", "sport = 90").out().contains("LISTEN"));
+        a.machine().sh(rules);
+        awaitFastPath(a, 0);
+        String receive = "grep --line-buffered -x -e 1 -e 2000000 -e end </dev/tcp/" + CB + "/90";
+        Running client =
+                a.machine()
+                        .start(
+                                a.machine().file("/run/download.log"),
+                                "ip",
+                                "netns",
+                                "exec",
+                                "ca",
+                                "bash",
+                                "-c",
+                                receive);
+        client.await("it connects", Await.TIMEOUT, () -> client.output().equals("1\n"));
+
+        a.machine().sh("nft delete table inet own");
+        awaitFastPath(a, 2);
+        b.machine().sh("touch /run/second");
+        Await.until(
+                "the client has acknowledged everything",
+                () ->
+                        client.output().contains("2000000")
+                                && !b.inContainer("cb", "ss", "-Htin", "sport = 90")
+                                        .out()
+                                        .contains("unacked"));
+        a.machine().sh(rules);
+        awaitFastPath(a, 0);
+        b.machine().sh("touch /run/third");
+
+        Await.until("the download ends", () -> client.output().endsWith("end\n"));
+        a.machine().sh("nft delete table inet own");
+        awaitFastPath(a, 2);
+    }
+
     /// Waits for more data than any TCP window holds.
     private static void awaitProgress() {
         long before = receivedBytes();
@@ -329,6 +380,9 @@ final class FastPathTest {
                 agent -> agent.fastPath().summary().equals("inactive: fast-path = off"));
         assertEquals("", a.machine().sh(LEFTOVERS));
         a.awaitPing("ca", CB);
+        assertTrue(
+                a.warren("doctor").out().matches("(?s).*\\bok +(a +)?fast path.*"),
+                "not inconclusive");
 
         a.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION);
         a.upgrade(Dist.launcher());

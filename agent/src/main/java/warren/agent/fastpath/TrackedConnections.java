@@ -35,10 +35,16 @@ public record TrackedConnections(List<IpPrefix> overlay) {
 
     /// Makes conntrack pick up the TCP connections of these addresses again. It has missed their
     /// packets on the fast path, and would call the next ones invalid, which firewalls drop.
-    public void forget(Predicate<IpAddress> moved) {
+    ///
+    /// An established connection keeps its entry, which tells a stateful firewall who opened it.
+    public void resume(Predicate<IpAddress> moved) {
         try (ConnectionTable table = ConnectionTable.open()) {
             for (Connection each : table.find(it -> isStale(it, moved))) {
-                table.delete(each);
+                if (each.assured()) {
+                    table.ignoreWindows(each);
+                } else {
+                    table.delete(each);
+                }
             }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot update conntrack reason={0}", e.getMessage());

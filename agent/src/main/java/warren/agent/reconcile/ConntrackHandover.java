@@ -39,7 +39,7 @@ final class ConntrackHandover {
                 });
         fast = stillFast;
         if (!moved.isEmpty()) {
-            connections.forget(
+            connections.resume(
                     address -> {
                         IpAddress ipv4 = map.ipv4(address);
                         return ipv4 != null && moved.stream().anyMatch(it -> it.contains(ipv4));
@@ -49,6 +49,6 @@ final class ConntrackHandover {
 
     void turnedOff() {
         fast = Set.of();
-        connections.forget(_ -> true);
+        connections.resume(_ -> true);
     }
 }

@@ -8,6 +8,7 @@ import warren.net.IpAddress;
 ///
 /// @param responder the source of replies, which differs from the original destination after DNAT
 /// @param initiator the destination of replies, which differs from the original source after SNAT
+/// @param assured whether it has seen traffic in both directions; for TCP, the whole handshake
 /// @param key the attributes that identify it to the kernel
 public record Connection(
         int protocol,
@@ -15,6 +16,7 @@ public record Connection(
         IpAddress responder,
         boolean dnat,
         boolean snat,
+        boolean assured,
         Key key) {
     /// @param tuple the value of `CTA_TUPLE_ORIG`; not empty
     public record Key(int family, ByteBuffer tuple, int zone) {}

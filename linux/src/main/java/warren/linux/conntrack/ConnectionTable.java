@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
@@ -17,15 +18,17 @@ import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 import warren.net.IpAddress;
 
-/// Lists and deletes the tracked connections of the namespace in which it was opened. Thread-safe.
+/// Lists and changes the tracked connections of the namespace in which it was opened. Thread-safe.
 public final class ConnectionTable implements AutoCloseable {
     // Numbers of `include/uapi/linux/netfilter/nfnetlink_conntrack.h` and `nf_conntrack_common.h`.
     private static final int NFNL_SUBSYS_CTNETLINK = 1;
+    private static final int IPCTNL_MSG_CT_NEW = 0;
     private static final int IPCTNL_MSG_CT_GET = 1;
     private static final int IPCTNL_MSG_CT_DELETE = 2;
     private static final int CTA_TUPLE_ORIG = 1;
     private static final int CTA_TUPLE_REPLY = 2;
     private static final int CTA_STATUS = 3;
+    private static final int CTA_PROTOINFO = 4;
     private static final int CTA_ZONE = 18;
     private static final int CTA_TUPLE_IP = 1;
     private static final int CTA_TUPLE_PROTO = 2;
@@ -34,8 +37,17 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_IP_V6_SRC = 3;
     private static final int CTA_IP_V6_DST = 4;
     private static final int CTA_PROTO_NUM = 1;
+    private static final int CTA_PROTOINFO_TCP = 1;
+    private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
+    private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
+    private static final int IPS_ASSURED = 4;
     private static final int IPS_SRC_NAT = 16;
     private static final int IPS_DST_NAT = 32;
+
+    /// `struct nf_ct_tcp_flags`: sets `IP_CT_TCP_FLAG_BE_LIBERAL`, and clears
+    /// `IP_CT_TCP_FLAG_MAXACK_SET`,
+    /// with which a reset must be in the window.
+    private static final byte[] LIBERAL = {0x08, 0x28};
 
     private final NetlinkSocket socket;
 
@@ -63,14 +75,34 @@ public final class ConnectionTable implements AutoCloseable {
 
     /// Does nothing if the entry has expired.
     public void delete(Connection connection) throws IOException {
+        change(request("delete conntrack entry", IPCTNL_MSG_CT_DELETE, identify(connection)));
+    }
+
+    /// Makes a TCP connection's entry accept any sequence number. Does nothing if it has expired.
+    public void ignoreWindows(Connection connection) throws IOException {
+        Consumer<PayloadWriter> flags =
+                tcp ->
+                        tcp.bytes(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, LIBERAL)
+                                .bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, LIBERAL);
+        PayloadWriter update =
+                identify(connection)
+                        .nested(CTA_PROTOINFO, info -> info.nested(CTA_PROTOINFO_TCP, flags));
+        change(request("update conntrack entry", IPCTNL_MSG_CT_NEW, update));
+    }
+
+    private static PayloadWriter identify(Connection connection) {
         Connection.Key key = connection.key();
         PayloadWriter query =
                 PayloadWriter.netfilter(key.family()).bytes(CTA_TUPLE_ORIG, key.tuple().array());
         if (key.zone() != 0) { // a kernel without zones refuses the attribute
             query.big16(CTA_ZONE, key.zone());
         }
+        return query;
+    }
+
+    private void change(NetlinkRequest request) throws IOException {
         try {
-            socket.execute(request("delete conntrack entry", IPCTNL_MSG_CT_DELETE, query));
+            socket.execute(request);
         } catch (NetlinkException e) {
             if (e.errno() != Errno.ENOENT) {
                 throw e;
@@ -111,6 +143,7 @@ public final class ConnectionTable implements AutoCloseable {
                 reply.source,
                 (status & IPS_DST_NAT) != 0,
                 (status & IPS_SRC_NAT) != 0,
+                (status & IPS_ASSURED) != 0,
                 new Connection.Key(family, ByteBuffer.wrap(original), zone));
     }
 
