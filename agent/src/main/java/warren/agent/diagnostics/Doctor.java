@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.FastPathMode;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -89,7 +88,7 @@ record Doctor(
         }
         report.add(mtu(map.get()));
         FastPathStatus fast = fastPath.get();
-        boolean asConfigured = fast.active() || fast.mode().equals(FastPathMode.OFF.toString());
+        boolean asConfigured = fast.active() || fast.mode().equals("off");
         report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
             names.check().forEach(result -> report.addTest(here, result));
