@@ -275,7 +275,7 @@ final class DockerNetworkTest {
 
     private static long pairs(WarrenNode node) {
         String links = node.machine().sh("ip -brief link");
-        return links.lines().filter(it -> it.startsWith("w")).count() - 1; // the tunnel
+        return links.lines().filter(it -> it.matches("w[rx](?!fast).*")).count();
     }
 
     /// Includes the node's own address.
