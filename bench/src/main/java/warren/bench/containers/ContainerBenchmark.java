@@ -118,7 +118,8 @@ public final class ContainerBenchmark {
                     List.of(
                             ByHand::wireguard,
                             ByHand::wireguard,
-                            () -> WithWarren.attach(WithWarren.kernel()));
+                            () -> WithWarren.attach(WithWarren.kernel()),
+                            () -> WithWarren.attach(WithWarren.kernelWithoutFastPath()));
             case "--docker" ->
                     List.of(
                             WithDocker::overlay,

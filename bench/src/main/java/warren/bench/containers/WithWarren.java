@@ -58,6 +58,13 @@ final class WithWarren {
         return nodes("Warren, kernel WireGuard", "tunnel = kernel", "direct");
     }
 
+    static TwoHosts kernelWithoutFastPath() {
+        return nodes(
+                "Warren, kernel WireGuard, fast path off",
+                "tunnel = kernel\nfast-path = off",
+                "direct");
+    }
+
     private static TwoHosts nodes(String name, String configuration, String path) {
         TwoHosts hosts = TwoHosts.bare(name);
         connect(hosts, configuration, path);
