@@ -134,11 +134,13 @@ final class Faults {
                         .firewall("a")
                         .cleanup(onA(DELETE_TABLE)),
                 peer(
-                        "udp-from-a",
-                        "tunnel",
-                        "input",
-                        "udp sport 51822 drop; udp dport 51822 drop; " // or a relay takes over
-                                + "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop"),
+                                "udp-from-a",
+                                "tunnel",
+                                "input",
+                                "udp sport 51822 drop; udp dport 51822 drop; " // or a relay takes
+                                        // over
+                                        + "ip saddr 10.9.0.1 udp dport 51820 drop; ip6 saddr fd09::1 udp dport 51820 drop")
+                        .related("udp-blocked"), // if the query to b through c times out
                 fault(
                                 "peer-tunnel-interface",
                                 "firewall-drops-gossip",
