@@ -523,5 +523,8 @@ SECTION("wr_lan") int from_lan(skb_t *skb) {
     return ecn == 0 || ecn == packet.ecn ? decapsulate(skb, &packet) : NORMAL_PATH;
 }
 
+// Holds a qdisc that is not needed at present, and marks it as Warren's.
+SECTION("wr_idle") int idle(void) { return NORMAL_PATH; }
+
 // Never attached. Given any IPv4 packet, returns 1 if the kernel can encapsulate it: Linux 5.13.
 SECTION("wr_probe") int probe(skb_t *skb) { return make_room(skb); }

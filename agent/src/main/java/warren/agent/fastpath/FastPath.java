@@ -116,9 +116,11 @@ public final class FastPath implements AutoCloseable {
         return inside == null ? null : inside.address();
     }
 
-    /// Attaches the programs to exactly these links, and turns them on.
+    /// Attaches the programs to exactly these links, and turns them on. Other links keep Warren's
+    /// qdisc, because a link drops what it sends while a qdisc is added or deleted.
     public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {
         Map<Integer, BpfProgram> programs = new HashMap<>();
+        present.owned().forEach(link -> programs.put(link, object.program("wr_idle")));
         hooks.forEach(
                 (link, hook) ->
                         programs.put(
@@ -145,29 +147,35 @@ public final class FastPath implements AutoCloseable {
         object.map("marker").put(ONLY_KEY, littleEndian(4).putInt(marker.index()).array());
     }
 
-    /// Stops this agent's programs until the next [#attach]. Unlike [#remove], it opens nothing.
+    /// Stops this agent's programs until the next [#attach]. Unlike [#turnOffAll], it opens
+    /// nothing.
     public void turnOff() throws IOException {
         object.map("marker").delete(ONLY_KEY);
     }
 
-    /// Turns off the programs of this agent or of an earlier one, and then detaches them.
+    /// Turns off the programs of this agent or of an earlier one. They stay attached.
     ///
     /// @return whether they were on
     @CanIgnoreReturnValue
-    public static boolean remove() throws IOException {
-        try (Rtnetlink links = Rtnetlink.open();
-                TrafficControl tc = TrafficControl.open()) {
+    public static boolean turnOffAll() throws IOException {
+        try (Rtnetlink links = Rtnetlink.open()) {
             Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
-            boolean wasOn = marker != null && links.linkDelete(marker.index());
-            try {
-                new Filters(tc).set(Map.of());
-            } catch (NetlinkException e) {
-                if (e.errno() != Errno.EOPNOTSUPP) { // a kernel without traffic control
-                    throw e;
-                }
-            }
-            return wasOn;
+            return marker != null && links.linkDelete(marker.index());
         }
+    }
+
+    /// Like [#turnOffAll], but then detaches the programs and deletes Warren's qdiscs.
+    @CanIgnoreReturnValue
+    public static boolean remove() throws IOException {
+        boolean wasOn = turnOffAll();
+        try (TrafficControl tc = TrafficControl.open()) {
+            new Filters(tc).set(Map.of());
+        } catch (NetlinkException e) {
+            if (e.errno() != Errno.EOPNOTSUPP) { // a kernel without traffic control
+                throw e;
+            }
+        }
+        return wasOn;
     }
 
     /// The bytes of IP packets that the programs have sent and received by VXLAN.

@@ -4,6 +4,7 @@ package warren.agent.fastpath;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,11 @@ public final class Filters {
     /// Whether the link has a program of this agent or of an earlier one.
     public boolean isAttached(int link) {
         return programs.containsKey(link);
+    }
+
+    /// The links whose qdisc holds only a filter of Warren's.
+    List<Integer> owned() {
+        return programs.keySet().stream().filter(unshared::contains).toList();
     }
 
     /// Attaches exactly these programs, by link. Call it once.

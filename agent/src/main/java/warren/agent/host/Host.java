@@ -90,6 +90,9 @@ public interface Host extends InstantSource {
     /// See [FastPath#load].
     FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException;
 
+    /// See [FastPath#turnOffAll].
+    boolean turnOffFastPath() throws IOException;
+
     /// See [FastPath#remove].
     @CanIgnoreReturnValue
     boolean removeFastPath() throws IOException;

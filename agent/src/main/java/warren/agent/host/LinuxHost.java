@@ -118,6 +118,11 @@ public final class LinuxHost implements Host {
     }
 
     @Override
+    public boolean turnOffFastPath() throws IOException {
+        return FastPath.turnOffAll();
+    }
+
+    @Override
     public boolean removeFastPath() throws IOException {
         return FastPath.remove();
     }

@@ -56,8 +56,8 @@ public final class FastPathStep {
     /// Null while this agent's programs are off.
     private @Nullable FastPathPlan plan;
 
-    /// False while programs may be attached, including those of an earlier agent.
-    private boolean removed;
+    /// False while programs may be on, including those of an earlier agent.
+    private boolean off;
 
     /// See [FastPathVeto#find]: now, and at the last [#apply].
     private @Nullable String veto;
@@ -127,9 +127,9 @@ public final class FastPathStep {
     }
 
     /// Whether programs may run whose table this agent does not maintain: a predecessor's, or
-    /// its own after a failed removal.
+    /// its own after a failure to turn them off.
     private boolean mayBeUncontrolled() {
-        return plan == null && !removed;
+        return plan == null && !off;
     }
 
     /// Call it before revoking trust, because [#restrict] cannot change an earlier agent's table.
@@ -196,7 +196,7 @@ public final class FastPathStep {
         boolean inherited = mayBeUncontrolled();
         Filters filters = with.fastPath.filters();
         FastPathPlan next = with.survey.run(map, snapshot, filters, tunnel, host.nanoTime());
-        removed = false;
+        off = false;
         Map<IpPrefix, Destination> table = next.destinations(map);
         with.fastPath.destinations().set(table);
         with.fastPath.attach(filters, next.hooks());
@@ -220,24 +220,25 @@ public final class FastPathStep {
 
     private void withdraw(String reason) {
         plan = null;
-        if (!removed && remove()) {
+        if (!off && turnOff()) {
             conntrack.turnedOff();
         }
         report(inactive(reason));
     }
 
     /// Returns whether programs may have been on. If it fails, a later pass tries again.
-    private boolean remove() {
+    private boolean turnOff() {
         Loaded now = loaded;
         try {
             if (now != null) {
                 now.fastPath.turnOff();
             }
-            boolean wasOn = host.removeFastPath();
-            removed = true;
+            boolean wasOn =
+                    mode == FastPathMode.OFF ? host.removeFastPath() : host.turnOffFastPath();
+            off = true;
             return wasOn;
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot remove the fast path reason={0}", e.getMessage());
+            LOG.log(Level.WARNING, "cannot turn the fast path off reason={0}", e.getMessage());
             return true;
         }
     }

@@ -20,7 +20,7 @@ class BpfObjectFuzzTest {
         BpfObject object = BpfObject.parse(FastPath.objectFile());
 
         assertEquals(
-                List.of("wr_container", "wr_tunnel", "wr_lan", "wr_probe"),
+                List.of("wr_container", "wr_tunnel", "wr_lan", "wr_idle", "wr_probe"),
                 object.programs().stream().map(BpfObject.Program::name).toList());
         assertEquals(
                 new Destination.Normal().encode().length,

@@ -168,6 +168,11 @@ public final class MemoryHost implements Host {
     }
 
     @Override
+    public boolean turnOffFastPath() {
+        return false;
+    }
+
+    @Override
     public boolean removeFastPath() {
         return false;
     }

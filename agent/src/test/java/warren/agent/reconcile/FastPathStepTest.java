@@ -50,12 +50,34 @@ class FastPathStepTest {
             assertEquals(
                     "inactive: it would bypass the forward rules in " + chain.getKey(),
                     node.fastPath.status().summary());
-            assertEquals("", node.sh("(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true"));
+            assertEquals("", node.sh("ip -o link | grep wrfast || true"));
 
             node.sh("nft delete table " + table);
             node.pass();
             assertFast(true);
         }
+    }
+
+    /// A link drops what it sends while a qdisc is added or deleted.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void qdiscsStayUntilRemoval(boolean restart) throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        String qdiscs = node.sh("tc qdisc | grep clsact");
+        if (restart) {
+            node.restartAgent();
+        }
+
+        node.pass(List.of());
+        assertEquals(qdiscs, node.sh("tc qdisc | grep clsact"), "without VXLAN");
+        assertEquals(List.of(), outputOf(packets.vxlan(REMOTE, LOCAL)));
+
+        node.sh(CHAIN.formatted("inet own", "forward", "counter;"));
+        node.pass(List.of());
+        assertEquals(qdiscs, node.sh("tc qdisc | grep clsact"), "while inactive");
+
+        node.removeFastPath();
+        assertEquals("", node.sh("tc qdisc | grep clsact || true"));
     }
 
     @Test

@@ -22,6 +22,7 @@ import warren.agent.Eventually;
 import warren.agent.config.FastPathMode;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -313,11 +314,15 @@ final class WiredNode implements AutoCloseable {
 
     /// The steps of a full pass that configure the kernel.
     void pass() throws IOException {
+        pass(List.of(TRUSTED));
+    }
+
+    void pass(List<IpPrefix> trusted) throws IOException {
         run(
                 () -> {
                     List<Finding> found = new ArrayList<>();
                     Snapshot before = kernel.snapshot();
-                    firewall.secure(map, before, List.of(TRUSTED));
+                    firewall.secure(map, before, trusted);
                     firewall.open(map.get(), before, 0, found);
                     fastPath.apply(
                             map.get(),
@@ -347,6 +352,11 @@ final class WiredNode implements AutoCloseable {
     void restartAgent() throws IOException {
         stopAgent();
         run(this::startAgent);
+    }
+
+    /// What `warren teardown` does.
+    void removeFastPath() throws IOException {
+        run(FastPath::remove);
     }
 
     private void stopAgent() {
