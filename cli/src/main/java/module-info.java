@@ -5,6 +5,7 @@ module warren.cli {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
     requires jdk.httpserver;
+    requires io.nayuki.qrcodegen;
     requires warren.control;
     requires warren.agent;
     requires warren.tunnel;

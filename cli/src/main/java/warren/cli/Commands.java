@@ -43,6 +43,7 @@ final class Commands {
                     DockerCommand.COMMAND,
                     NetworkCommand.COMMAND,
                     CniCommand.COMMAND,
+                    DeviceCommand.COMMAND,
                     AgentCommand.COMMAND,
                     AgentCommand.TEARDOWN,
                     WireguardCommand.COMMAND,

@@ -193,6 +193,21 @@ public final class ControlClient {
                 http.post("/v1/networks/remove", request.json(), CHANGE_TIMEOUT));
     }
 
+    /// The devices whose gateway is this node. Older agents respond with 404.
+    public List<DeviceStatus> devices() throws IOException {
+        return Message.readList(DeviceStatus.class, http.get("/v1/devices", QUICK));
+    }
+
+    public NewDevice addDevice(DeviceRequest request) throws IOException {
+        return Message.read(
+                NewDevice.class, http.post("/v1/devices/add", request.json(), CHANGE_TIMEOUT));
+    }
+
+    public DeviceStatus removeDevice(DeviceRef device) throws IOException {
+        return Message.read(
+                DeviceStatus.class, http.post("/v1/devices/remove", device.json(), CHANGE_TIMEOUT));
+    }
+
     public CniSetup cni(boolean enabled) throws IOException {
         String path = enabled ? "/v1/cni/enable" : "/v1/cni/disable";
         return Message.read(CniSetup.class, http.post(path, new byte[0], CHANGE_TIMEOUT));

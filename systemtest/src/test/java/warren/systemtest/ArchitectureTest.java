@@ -59,20 +59,21 @@ final class ArchitectureTest {
             agent.firewall may use problem kernel process
             agent.fastpath may use kernel
             agent.container may use problem kernel store
+            agent.device may use problem kernel store container
             agent.tunnel may use problem process kernel store
             agent.migration may use store container
             agent.dns may use problem kernel firewall container
             agent.host may use dns process kernel firewall fastpath container tunnel
             agent.member may use problem store host
             agent.invitation may use problem api host store member
-            agent.map may use kernel container member
+            agent.map may use kernel container device member
             agent.peer may use problem host kernel firewall tunnel map
-            agent.names may use problem config dns host kernel container member map
-            agent.reconcile may use problem config store host kernel firewall fastpath container tunnel member map peer names
+            agent.names may use problem config dns host kernel container device member map
+            agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
-            agent.diagnostics may use problem host kernel firewall container tunnel member map peer names
-            agent.metrics may use problem api host kernel tunnel member map peer names diagnostics""";
+            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer names
+            agent.metrics may use problem api host kernel device tunnel member map peer names diagnostics""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

@@ -21,13 +21,19 @@ final class SteadyPing {
 
     /// Starts pinging. Returns after a few replies.
     SteadyPing(WarrenNode from, String container, String address) {
-        Machine machine = from.machine();
+        this(from.machine(), "ip netns exec " + container + " ", address);
+    }
+
+    /// From the machine itself.
+    SteadyPing(Machine machine, String address) {
+        this(machine, "", address);
+    }
+
+    private SteadyPing(Machine machine, String prefix, String address) {
         ping =
                 machine.start(
                         machine.file("/run/ping-" + System.nanoTime()),
-                        "ip netns exec %s ping -i 0.05 %s"
-                                .formatted(container, address)
-                                .split(" "));
+                        (prefix + "ping -i 0.05 " + address).split(" "));
         awaitMore();
     }
 

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
 import warren.control.EndpointRequest;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
@@ -92,6 +94,13 @@ public final class HttpApi {
                 .post(
                         "/v1/networks/remove",
                         answer(NetworkRequest.class, it -> agent.node().networks().remove(it)))
+                .get("/v1/devices", list(() -> agent.node().devices().list()))
+                .post(
+                        "/v1/devices/add",
+                        answer(DeviceRequest.class, it -> agent.node().devices().add(it)))
+                .post(
+                        "/v1/devices/remove",
+                        answer(DeviceRef.class, it -> agent.node().devices().remove(it)))
                 .post("/v1/cni", this::cni)
                 .post("/v1/cni/enable", answer(() -> agent.node().cni(true)))
                 .post("/v1/cni/disable", answer(() -> agent.node().cni(false)))

@@ -43,6 +43,8 @@ public interface NodeApi {
 
     FastPathStatus fastPath();
 
+    DeviceApi devices();
+
     KeyStatus key() throws IOException;
 
     /// Starts a rotation of the WireGuard key, and returns without waiting for it.

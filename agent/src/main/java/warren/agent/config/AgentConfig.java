@@ -240,7 +240,7 @@ public record AgentConfig(
         return Integer.parseInt(text);
     }
 
-    private static int port(String text) {
+    static int port(String text) {
         if (!isPort(text)) {
             throw new IllegalArgumentException("expected a number from 1 to 65535");
         }

@@ -21,6 +21,7 @@ import warren.net.IpAddress;
 public final class ServiceSettings {
 
     private static final String ALLOW_OVERLAP = "allow-overlap";
+    private static final String DEVICE_PORT = "device-port";
     private static final String DNS_IPV6 = "dns-ipv6";
     private static final String DOCKER_SOCKET = "docker-socket";
     private static final String FAST_PATH = "fast-path";
@@ -36,6 +37,7 @@ public final class ServiceSettings {
                             Map.entry(METRICS, OFF),
                             Map.entry(METRICS_PER_PEER, true),
                             Map.entry(ALLOW_OVERLAP, false),
+                            Map.entry(DEVICE_PORT, 51823),
                             Map.entry(DNS_IPV6, Ipv6Answers.AUTO),
                             Map.entry(FAST_PATH, FastPathMode.AUTO),
                             Map.entry(KEY_ROTATION, Duration.ofDays(30)),
@@ -49,6 +51,11 @@ public final class ServiceSettings {
 
     public Ipv6Answers dnsIpv6() {
         return (Ipv6Answers) Objects.requireNonNull(values.get(DNS_IPV6));
+    }
+
+    /// The UDP port of the WireGuard interface for devices.
+    public int devicePort() {
+        return (Integer) Objects.requireNonNull(values.get(DEVICE_PORT));
     }
 
     public FastPathMode fastPath() {
@@ -99,6 +106,7 @@ public final class ServiceSettings {
         String word = UserText.keyword(value);
         return switch (key) {
             case ALLOW_OVERLAP, METRICS_PER_PEER -> parseSwitch(word);
+            case DEVICE_PORT -> AgentConfig.port(value);
             case DNS_IPV6 -> parseAutoSwitch(word, Ipv6Answers.class);
             case FAST_PATH -> parseAutoSwitch(word, FastPathMode.class);
             case DOCKER_SOCKET -> parseSocket(value);

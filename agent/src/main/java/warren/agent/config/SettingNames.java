@@ -13,6 +13,7 @@ final class SettingNames {
                     "interface",
                     "port",
                     "join-port",
+                    "device-port",
                     "trust",
                     "tunnel",
                     "relay",

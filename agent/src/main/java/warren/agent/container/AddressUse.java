@@ -36,6 +36,12 @@ public record AddressUse(
         return conflicts.stream().anyMatch(it -> it.container().equals(container.name()));
     }
 
+    /// Whether this address is allocated under that name, and no other node keeps it.
+    public boolean holds(String name, IpAddress address) {
+        return address.equals(containers.get(name))
+                && conflicts.stream().noneMatch(it -> it.container().equals(name));
+    }
+
     /// How many addresses of `prefix` are in use.
     public long in(IpPrefix prefix) {
         long ours = host != null && prefix.contains(host) ? 1 : 0;

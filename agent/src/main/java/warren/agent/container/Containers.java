@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -284,6 +285,24 @@ public final class Containers {
             titled = titled.replace(container.name(), container.title());
         }
         return titled;
+    }
+
+    /// Makes the allocations of one kind match the addresses that their owner has saved. An address
+    /// that something else has taken meanwhile stays with that.
+    public void matchHeld(Predicate<String> kind, Map<String, IpAddress> saved) throws IOException {
+        byte[] before = plan.toBytes();
+        plan.allocations().keySet().stream()
+                .filter(key -> kind.test(key) && !saved.containsKey(key))
+                .forEach(plan::release);
+        Set<IpAddress> used = Set.copyOf(plan.allocations().values());
+        for (Map.Entry<String, IpAddress> held : saved.entrySet()) {
+            if (!used.contains(held.getValue()) && network.prefix().contains(held.getValue())) {
+                boolean _ = plan.adopt(held.getKey(), held.getValue());
+            }
+        }
+        if (!Arrays.equals(before, plan.toBytes())) {
+            savePlan();
+        }
     }
 
     /// Moves an engine's address to another name. Idempotent.

@@ -63,7 +63,12 @@ record DiagnosticHandler(
                     DiagnosticClient.padded(
                             new ContainerStatus("", localChecks.hostAddress()).json(), json.length);
             case WHY -> why(request.node(), Objects.requireNonNullElse(target, ""));
-            case SIDE -> about == null ? null : localChecks.check(about, addresses(target)).json();
+            case SIDE ->
+                    about == null
+                            ? null
+                            : localChecks
+                                    .check(about, target == null ? null : address(target))
+                                    .json();
             case PING -> about == null ? null : ping.ping(about, null).json();
             case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
             case KNOCK -> about == null ? null : testJoinPort(about, NO_NAT.equals(target)).json();
@@ -86,10 +91,6 @@ record DiagnosticHandler(
 
     private String name() {
         return map.get().own().name();
-    }
-
-    private static List<IpAddress> addresses(@Nullable String target) throws IOException {
-        return target == null ? List.of() : List.of(address(target));
     }
 
     private static IpAddress address(String text) throws IOException {

@@ -56,11 +56,12 @@ public final class Diagnostics implements AutoCloseable {
             Names names,
             Rejoiner rejoiner,
             Supplier<FastPathStatus> fastPath,
+            DeviceChecks devices,
             int tunnelPort) {
         IpAddress own = NodeAddress.of(map.get().cluster().id(), map.get().own().id());
         this.transport = new DiagnosticTransport(host, own, this::handle);
         this.client = new DiagnosticClient(host, map, paths, transport);
-        LocalChecks checks = new LocalChecks(host, map, paths, local);
+        LocalChecks checks = new LocalChecks(host, map, paths, local, devices);
         this.targets =
                 new TargetResolver(
                         map,
@@ -76,7 +77,7 @@ public final class Diagnostics implements AutoCloseable {
         this.ping = new PathPing(host, map, report, client);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         this.handler = new DiagnosticHandler(host, map, checks, client, explainer, ping, matrix);
-        this.doctor = new Doctor(host, map, filter, names, client, health, fastPath);
+        this.doctor = new Doctor(host, map, filter, names, client, health, fastPath, devices);
     }
 
     public Health health() {

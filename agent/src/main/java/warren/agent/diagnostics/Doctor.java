@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -41,7 +42,8 @@ record Doctor(
         Names names,
         DiagnosticClient client,
         Health health,
-        Supplier<FastPathStatus> fastPath) {
+        Supplier<FastPathStatus> fastPath,
+        DeviceChecks devices) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
@@ -90,6 +92,10 @@ record Doctor(
         FastPathStatus fast = fastPath.get();
         boolean asConfigured = fast.active() || fast.mode().equals("off");
         report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
+        List<Device> all = map.get().local().devices();
+        if (!all.isEmpty()) {
+            report.add(devices.port(all));
+        }
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
             names.check().forEach(result -> report.addTest(here, result));
         }

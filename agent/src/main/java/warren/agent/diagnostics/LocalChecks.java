@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
@@ -26,18 +29,25 @@ import warren.net.IpAddress;
 
 /// Checks this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
 /// each silent container.
-record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
+record LocalChecks(
+        Host host, LiveMap map, PathLoop paths, LocalHealth health, DeviceChecks devices) {
     /// A container on this machine answers in far less.
     private static final Duration CONTAINER_TIMEOUT = Duration.ofMillis(400);
 
     /// @param peer the node at the other end; null if both ends are on this node
-    /// @param addresses of the containers at both ends, if any
-    PathSide check(@Nullable Member peer, List<IpAddress> addresses) throws IOException {
-        return check(peer, addresses, CheckResult.findingsOf(health.results()));
+    /// @param target the container or device at the far end of the path; null for a node
+    PathSide check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
+        return check(peer, null, target, CheckResult.findingsOf(health.results()));
     }
 
-    PathSide check(@Nullable Member peer, List<IpAddress> addresses, List<Finding> local)
+    PathSide check(
+            @Nullable Member peer,
+            @Nullable IpAddress source,
+            @Nullable IpAddress target,
+            List<Finding> local)
             throws IOException {
+        List<IpAddress> addresses = Stream.of(source, target).flatMap(Stream::ofNullable).toList();
+        List<SideChecks.DeviceState> connected = new ArrayList<>();
         List<SideChecks.ContainerState> seen = new ArrayList<>();
         List<SideChecks.RouteLookup> routes = new ArrayList<>();
         try (Kernel kernel = host.openKernel()) {
@@ -49,6 +59,12 @@ record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
             for (IpAddress address : addresses) {
                 if (isHost(address)) {
                     continue; // the kernel answers for it
+                }
+                Device device = map.get().device(address);
+                if (device != null) {
+                    connected.add(devices.state(device, address.equals(target)));
+                    routes.add(route(kernel, snapshot, address, NodeNetwork.DEVICE_LINK));
+                    continue;
                 }
                 Container container = map.get().container(address);
                 if (container != null) {
@@ -63,7 +79,12 @@ record LocalChecks(Host host, LiveMap map, PathLoop paths, LocalHealth health) {
         String name = map.get().own().name();
         SideChecks checks =
                 new SideChecks(
-                        name, local, peer == null ? null : nat(map.get().paths()), routes, seen);
+                        name,
+                        local,
+                        peer == null ? null : nat(map.get().paths()),
+                        routes,
+                        seen,
+                        connected);
         return new PathSide(
                 name,
                 host.instant().toEpochMilli(),

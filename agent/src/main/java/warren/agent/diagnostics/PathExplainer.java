@@ -121,12 +121,15 @@ record PathExplainer(
     private Explanation explainLocal(@Nullable IpAddress source, @Nullable IpAddress target)
             throws IOException {
         String here = own().name();
-        if (target != null && map.get().container(target) == null && !localChecks.isHost(target)) {
+        if (target != null
+                && map.get().container(target) == null
+                && map.get().device(target) == null
+                && !localChecks.isHost(target)) {
             return bad("container", Diagnosis.missing(here, target.toString()));
         }
         Assessment assessment = health.assessWith(null);
         List<Finding> local = assessment.findings();
-        PathSide side = localChecks.check(null, ends(source, target), local);
+        PathSide side = localChecks.check(null, source, target, local);
         List<Step> steps = new ArrayList<>(side.steps());
         if (!assessment.tolerated().isEmpty()) {
             // Drops at the tunnel's port are not on this path, but they contradict the step.
@@ -139,10 +142,6 @@ record PathExplainer(
                 good ? fine : side.findings().getFirst().on(here).line(),
                 steps,
                 Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
-    }
-
-    private static List<IpAddress> ends(@Nullable IpAddress source, @Nullable IpAddress target) {
-        return Stream.of(source, target).flatMap(Stream::ofNullable).toList();
     }
 
     private Explanation explainRemote(
@@ -160,7 +159,9 @@ record PathExplainer(
         if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
             // This node itself cannot reach an isolated network. Otherwise try again: an agent may
             // have just repaired a firewall, and the peer has now counted any drops.
-            reached = (source == null && !network(target).isCommon()) || reaches(source, target);
+            reached =
+                    (sender(source) == null && !network(target).isCommon())
+                            || reaches(source, target);
             evidence = tester.test(evidence.silentPeer(), target);
         }
         // The first large packet may have been lost by chance, or sent before the handshake.
@@ -171,7 +172,7 @@ record PathExplainer(
         Assessment assessment = health.assessWith(evidence);
         List<Finding> local = new ArrayList<>(CheckResult.findingsOf(assessment.local()));
         local.addAll(assessment.tolerated());
-        PathSide side = localChecks.check(peer, ends(source, target), local);
+        PathSide side = localChecks.check(peer, source, target, local);
         PeerSummary summary = report.peer(peer);
         Diagnosis.Path path =
                 new Diagnosis.Path(
@@ -181,8 +182,23 @@ record PathExplainer(
                         passesLarge,
                         reached,
                         details(peer, summary));
-        return new Diagnosis(side, evidence, assessment, Objects.toString(target, null), path)
-                .explain();
+        Explanation result =
+                new Diagnosis(side, evidence, assessment, Objects.toString(target, null), path)
+                        .explain();
+        return source != null && map.get().device(source) != null
+                ? requireConnected(result, side)
+                : result;
+    }
+
+    /// No test starts on a device, so a path from it works only if its gateway finds no problem.
+    private static Explanation requireConnected(Explanation fromGateway, PathSide gateway) {
+        return gateway.findings().isEmpty()
+                ? fromGateway
+                : new Explanation(
+                        false,
+                        gateway.findings().getFirst().on(gateway.node()).line(),
+                        fromGateway.steps(),
+                        fromGateway.findings());
     }
 
     /// Whether the other side has the container, and finds no fault.
@@ -194,10 +210,15 @@ record PathExplainer(
 
     /// Only packets from the source container itself pass this host's forwarding rules.
     private boolean reaches(@Nullable IpAddress source, IpAddress target) {
-        Container from = source == null ? null : map.get().container(source);
+        Container from = sender(source);
         return from == null
                 ? reaches(target)
                 : host.testInside(from.namespacePath(), () -> reaches(target));
+    }
+
+    /// Null if this node has to send the test packets itself, as for a device.
+    private @Nullable Container sender(@Nullable IpAddress source) {
+        return source == null ? null : map.get().container(source);
     }
 
     private boolean reaches(IpAddress container) {

@@ -19,7 +19,8 @@ record SideChecks(
         List<Finding> local,
         @Nullable String nat,
         List<RouteLookup> routes,
-        List<ContainerState> containers) {
+        List<ContainerState> containers,
+        List<DeviceState> devices) {
     /// The result travels in one datagram.
     private static final int MAX_FINDINGS = 4;
 
@@ -68,13 +69,18 @@ record SideChecks(
         }
     }
 
+    /// A device as its gateway sees it.
+    ///
+    /// @param connected describes it if there is no problem
+    record DeviceState(String connected, @Nullable Finding finding) {}
+
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
     /// and wrong routes silence containers, so only the first of these is reported.
     List<Finding> findings() {
         List<Finding> found =
                 new ArrayList<>(
                         local.stream()
-                                .filter(SideChecks::affectsPaths)
+                                .filter(it -> affectsPaths(it) || affectsDevices(it))
                                 .limit(MAX_FINDINGS)
                                 .toList());
         if (found.stream().allMatch(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)) {
@@ -83,7 +89,8 @@ record SideChecks(
                                     .filter(each -> !each.up)
                                     .map(ContainerState::finding),
                             routes.stream().map(RouteLookup::finding),
-                            containers.stream().map(ContainerState::finding))
+                            containers.stream().map(ContainerState::finding),
+                            devices.stream().map(DeviceState::finding))
                     .flatMap(each -> each)
                     .filter(Objects::nonNull)
                     .findFirst()
@@ -97,9 +104,16 @@ record SideChecks(
         return impact == ProblemCode.Impact.TUNNEL || impact == ProblemCode.Impact.CONTAINERS;
     }
 
+    private boolean affectsDevices(Finding finding) {
+        return !devices.isEmpty()
+                && (ProblemCode.DEVICES_FAILED.matches(finding)
+                        || ProblemCode.FIREWALL_DROPS_DEVICES.matches(finding));
+    }
+
     /// Drops that are not on the path, such as those of DNS queries.
     private static boolean isDrop(Finding finding) {
         return ProblemCode.FIREWALL_DROPS_DNS.matches(finding)
+                || ProblemCode.FIREWALL_DROPS_DEVICES.matches(finding)
                 || ProblemCode.VXLAN_BLOCKED.matches(finding);
     }
 
@@ -121,6 +135,11 @@ record SideChecks(
         for (ContainerState each : containers) {
             if (each.answers) {
                 steps.add(Step.good(node, "container", each.title() + " answers its own node"));
+            }
+        }
+        for (DeviceState each : devices) {
+            if (each.finding == null) { // other nodes look for a step about a container
+                steps.add(Step.good(node, "container", each.connected));
             }
         }
         return steps;

@@ -10,7 +10,9 @@ import warren.agent.container.Container;
 /// All of a node's DNS sockets. Thread-safe.
 public interface DnsListeners extends Closeable {
     /// Serves exactly these containers. Those whose namespace exists are served on return.
-    void serve(Collection<Container> containers);
+    ///
+    /// @param devices whether the node has any
+    void serve(Collection<Container> containers, boolean devices);
 
     /// Why containers cannot resolve names, one sentence each.
     List<String> problems();

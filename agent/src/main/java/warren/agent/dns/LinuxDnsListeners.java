@@ -37,10 +37,10 @@ public final class LinuxDnsListeners implements DnsListeners {
     }
 
     @Override
-    public synchronized void serve(Collection<Container> attached) {
+    public synchronized void serve(Collection<Container> attached, boolean devices) {
         containers.serve(attached);
         listen(LOCALHOST, HOST_PORT, LinuxDnsListeners::refuse);
-        if (!attached.isEmpty()) { // only their links have the gateway's address
+        if (!attached.isEmpty() || devices) { // only their links have the gateway's address
             listen(NodeNetwork.GATEWAY_IPV4, ContainerDnsRules.DNS_PORT, upstream);
         }
     }

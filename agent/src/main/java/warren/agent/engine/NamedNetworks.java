@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.NetworkApi;
-import warren.agent.container.Container;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NetworkReplica;
@@ -25,6 +24,7 @@ import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
+import warren.net.IpAddress;
 
 /// Implements `warren network`. Thread-safe. Changes are serialized, so that two requests do not
 /// pick the same subnet.
@@ -37,14 +37,14 @@ public final class NamedNetworks implements NetworkApi {
     private final GossipLoop gossip;
     private final NetworkReplica replica;
     private final DockerEngine docker;
-    private final Supplier<List<Container>> attached;
+    private final Supplier<List<IpAddress>> attached;
 
     public NamedNetworks(
             Host host,
             OverlayNetwork overlay,
             GossipLoop gossip,
             DockerEngine docker,
-            Supplier<List<Container>> attached) {
+            Supplier<List<IpAddress>> attached) {
         this.host = host;
         this.overlay = overlay;
         this.gossip = gossip;
@@ -106,7 +106,7 @@ public final class NamedNetworks implements NetworkApi {
         if (!users.isEmpty() && usage.table().conflict(network) == null) {
             throw Refusal.of(
                     "network " + name + " has containers on " + String.join(", ", users),
-                    "stop or disconnect them; if a node is gone for good, run `warren forget NODE`");
+                    "stop or disconnect them, and remove its devices; if a node is gone for good, run `warren forget NODE`");
         }
         replica.remove(name);
         docker.reconcileNow();

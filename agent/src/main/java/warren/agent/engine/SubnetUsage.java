@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.Container;
 import warren.agent.member.MembersView;
 import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
@@ -24,14 +23,14 @@ import warren.net.IpAddress;
 /// A snapshot of what this node knows about the use of the isolated subnets.
 ///
 /// @param names the container names that other nodes publish
-/// @param attached this node's containers
+/// @param attached the addresses of this node's containers and devices
 /// @param local the networks in this node's Docker
 record SubnetUsage(
         OverlayNetwork overlay,
         NetworkTable table,
         MembersView view,
         Map<NodeId, List<NamedAddress>> names,
-        List<Container> attached,
+        List<IpAddress> attached,
         List<LocalNetwork> local) {
     /// The subnet for a new network. A manually created network with that name keeps its subnet.
     int choose(NetworkRequest request) throws RefusedException {
@@ -84,7 +83,7 @@ record SubnetUsage(
     /// forgotten: containers outlive their agent.
     List<String> nodesWithContainers(int subnet) {
         List<String> nodes = new ArrayList<>();
-        if (attached.stream().anyMatch(it -> contains(subnet, it.address()))) {
+        if (attached.stream().anyMatch(it -> contains(subnet, it))) {
             nodes.add(view.own().name());
         }
         for (NodeRecord peer : peers()) {

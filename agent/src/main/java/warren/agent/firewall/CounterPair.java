@@ -25,7 +25,9 @@ enum CounterPair {
     VXLAN_IN,
     VXLAN_OUT,
     DNS,
-    NEIGHBOUR_DISCOVERY;
+    NEIGHBOUR_DISCOVERY,
+    /// At the port for devices.
+    DEVICES_IN;
 
     /// The highest UDP port that [#addOverlay] counts.
     static final int LAST_PORT = 822;
@@ -37,13 +39,17 @@ enum CounterPair {
             "ip6 saddr $nodes ip6 daddr $nodes udp dport " + AGENT_PORTS;
 
     /// Declares all counters, and counts the packets that arrive and leave on the underlay.
-    static void addUnderlay(NftScript script, List<NftRuleset.VxlanSender> senders) {
+    static void addUnderlay(
+            NftScript script, List<NftRuleset.VxlanSender> senders, NftRuleset.Devices devices) {
         for (CounterPair pair : values()) {
             script.counter(pair.counter("offered"));
             script.counter(pair.counter("passed"));
         }
         TUNNEL_IN.addInput(script, "udp dport $port");
         TUNNEL_OUT.addOutput(script, "udp sport $port");
+        if (!devices.all().isEmpty()) {
+            DEVICES_IN.addInput(script, "udp dport " + devices.port());
+        }
         if (!senders.isEmpty()) {
             script.set(
                     "wr_vxlan_peers",
@@ -64,7 +70,7 @@ enum CounterPair {
 
     /// Counts the packets of other agents and of containers.
     ///
-    /// @param containers whether the node has any
+    /// @param containers whether the node has any containers or devices
     /// @param beforeRouting whether the ruleset has [#agentBeforeRouting]
     static void addOverlay(NftScript script, boolean containers, boolean beforeRouting) {
         String agent = "iifname $tunnel " + AGENT_PACKETS;

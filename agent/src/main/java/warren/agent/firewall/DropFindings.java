@@ -77,6 +77,12 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
             case ESTABLISHED6 ->
                     forwarding(
                             ProblemCode.FIREWALL_DROPS_ESTABLISHED, "established IPv6 connections");
+            case DEVICES_IN ->
+                    finding(
+                            ProblemCode.FIREWALL_DROPS_DEVICES,
+                            "firewall drops all packets from devices",
+                            "allow UDP " + rules.devices().port(),
+                            AcceptRule.inbound(rules.devices().port()));
             case VXLAN_IN -> vxlan("inbound", AcceptRule.inbound(VxlanDevice.PORT));
             case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
             case DNS ->

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import warren.net.IpPrefix;
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
 /// @param served TCP and UDP ports of this node that containers may reach
+/// @param devices the devices whose gateway is this node
 public record NftRuleset(
         String tunnel,
         List<IpPrefix> overlay,
@@ -33,7 +35,8 @@ public record NftRuleset(
         Ports ports,
         List<VxlanSender> vxlanSenders,
         Isolation isolation,
-        List<Integer> served) {
+        List<Integer> served,
+        Devices devices) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = 51820;
 
@@ -83,6 +86,22 @@ public record NftRuleset(
         }
     }
 
+    /// @param port the UDP port of their WireGuard interface
+    /// @param isolated the range that holds the isolated networks; null if there is none
+    public record Devices(int port, @Nullable IpPrefix isolated, List<DeviceFilter> all) {
+        public static final Devices NONE = new Devices(0, null, List.of());
+
+        public Devices {
+            all = List.copyOf(all);
+        }
+    }
+
+    /// @param network the prefix of the device's network
+    /// @param dnsServer where it sends DNS queries
+    /// @param expires null if it does not
+    public record DeviceFilter(
+            IpAddress address, IpPrefix network, IpAddress dnsServer, @Nullable Instant expires) {}
+
     /// @param tunnel the UDP port of the tunnel's device
     /// @param probes the UDP port of the agent's socket for probes
     /// @param relay the UDP port of its socket for probes to the relay's port; 0 if it has none
@@ -95,6 +114,8 @@ public record NftRuleset(
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
         boolean fib = !missing.contains(NftFeature.FIB);
+        boolean forwards = !containers.isEmpty() || !devices.all.isEmpty();
+        boolean nat = !missing.contains(NftFeature.MASQUERADE);
         List<VxlanSender> senders = fib ? vxlanSenders : List.of();
         NftScript script = new NftScript(variables(missing));
         // Each call appends to the chains, so the order matters: counters must see probes under the
@@ -106,21 +127,24 @@ public record NftRuleset(
         }
         IsolationRules.addForwarding(script, isolation, borrowed);
         if (counted) {
-            CounterPair.addUnderlay(script, senders);
+            CounterPair.addUnderlay(script, senders, devices);
         }
         ShortcutRules.addInput(script);
         if (counted) {
-            CounterPair.addOverlay(script, !containers.isEmpty(), fib);
+            CounterPair.addOverlay(script, forwards, fib);
         }
         IsolationRules.addNodeAccess(script, served);
         if (probed) {
             ProbeRules.addIncoming(script, ports, !senders.isEmpty());
         }
-        if (!containers.isEmpty()) {
+        if (forwards) {
             NatRules.addMssClamping(script);
-            if (!missing.contains(NftFeature.MASQUERADE)) {
-                NatRules.addMasquerading(script);
-            }
+        }
+        if (nat && !containers.isEmpty()) {
+            NatRules.addMasquerading(script);
+        }
+        if (nat && !devices.all.isEmpty()) {
+            DeviceRules.addDnsRedirect(script, devices);
         }
         return NftScript.DELETE + script.text(); // one transaction
     }
@@ -141,7 +165,8 @@ public record NftRuleset(
                         ports,
                         vxlanSenders,
                         isolation,
-                        served);
+                        served,
+                        devices);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || added.isEmpty() || loaded.containers.isEmpty()) {
             return null;
@@ -180,6 +205,7 @@ public record NftRuleset(
         Stream<String> senders = vxlanSenders.stream().map(it -> it.address + " " + it.prefixes);
         all.add("vxlan " + senders.sorted().toList());
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
+        devices.all.forEach(it -> all.add("device " + it.address + " " + it.expires));
         borrowed.forEach(link -> all.add("borrowed " + link));
         isolation.here.forEach(network -> all.add("isolated " + network));
         return all;

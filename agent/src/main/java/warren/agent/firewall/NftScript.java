@@ -23,6 +23,8 @@ final class NftScript {
     enum Hook {
         /// Before conntrack and DNAT: a packet for a published port is still addressed to the host.
         PREROUTING("filter hook prerouting priority -300"),
+        /// Before Docker's.
+        DESTINATION_NAT("nat hook prerouting priority -110"),
         EARLY_INPUT("filter hook input priority -1000"),
         LATE_INPUT("filter hook input priority 1000"),
         EARLY_FORWARD("filter hook forward priority -1000"),

@@ -34,7 +34,8 @@ final class NftTable implements AutoCloseable {
                     new NftRuleset.Ports(1, 2, 3),
                     List.of(),
                     NftRuleset.Isolation.NONE,
-                    List.of());
+                    List.of(),
+                    NftRuleset.Devices.NONE);
 
     private final Nft nft;
     private final Path file;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.agent.firewall.NftScript.Hook;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.VxlanDevice;
 import warren.net.IpAddress;
 
@@ -98,6 +99,10 @@ final class SpoofingRules {
                 $drop
                 """
                         .formatted(countAgents ? CounterPair.agentBeforeRouting() : ""));
+        if (!rules.devices().all().isEmpty()) {
+            inside.add(NodeNetwork.DEVICE_LINK);
+            DeviceRules.addFilters(script, rules.devices());
+        }
         addSets(script, rules.containers(), inside);
         if (!rules.containers().isEmpty()) {
             script.add(Hook.PREROUTING, "iifname @wr_links goto wr_from_container");

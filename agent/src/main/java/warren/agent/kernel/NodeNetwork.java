@@ -27,6 +27,7 @@ import warren.net.IpPrefix;
 ///     the source addresses of its own traffic to containers
 /// @param peers the other nodes
 /// @param containers this node's own
+/// @param devices null if the node has none
 public record NodeNetwork(
         Link tunnel,
         @Nullable Link vxlan,
@@ -36,7 +37,8 @@ public record NodeNetwork(
         List<IpPrefix> overlay,
         List<IpAddress> hostAddresses,
         List<Peer> peers,
-        List<Port> containers) {
+        List<Port> containers,
+        @Nullable DeviceLink devices) {
 
     /// Another node.
     ///
@@ -61,11 +63,24 @@ public record NodeNetwork(
         }
     }
 
+    /// The WireGuard interface for devices, and their addresses.
+    public record DeviceLink(Link link, List<IpAddress> addresses) {
+        public DeviceLink {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
     /// The name prefix of the host's links to containers.
     public static final String CONTAINER_LINKS = "wr";
 
     /// The link that exists while the fast path is on. Older releases take it for a container's.
     public static final String FAST_PATH_LINK = CONTAINER_LINKS + "fast";
+
+    /// Starts like the names of containers' links, so that the rules for those cover it.
+    public static final String DEVICE_LINK = CONTAINER_LINKS + "dev";
+
+    /// Fits a relayed path, and the mobile networks that devices use.
+    public static final int DEVICE_MTU = 1280;
 
     /// Docker's bridge for the default route of containers whose networks provide none.
     public static final String DOCKER_BRIDGE = "docker_gwbridge";
@@ -103,13 +118,16 @@ public record NodeNetwork(
             desired.routes.add(unreachable(prefix));
         }
         peers.forEach(peer -> peer(desired, peer));
-        if (!containers.isEmpty()) {
+        if (!containers.isEmpty() || devices != null) {
             forwarding(desired, tunnel);
             if (vxlan != null) {
                 forwarding(desired, vxlan);
             }
         }
         containers.forEach(port -> container(desired, port));
+        if (devices != null) {
+            deviceLink(desired, devices);
+        }
         return desired.build();
     }
 
@@ -193,6 +211,17 @@ public record NodeNetwork(
         }
         desired.routes.add(toLink(IpPrefix.of(port.ipv4()), host.index()));
         desired.routes.add(toLink(IpPrefix.of(port.ipv6()), host.index()));
+    }
+
+    /// The link has the resolver's address, because the node may have no container.
+    private void deviceLink(DesiredState.Builder desired, DeviceLink devices) {
+        Link link = devices.link();
+        desired.link(link, DEVICE_MTU);
+        desired.set(LinkSetting.IPV6_DISABLE, link, 1);
+        desired.set(LinkSetting.IPV4_FORWARDING, link, 1);
+        desired.addresses.add(address(link, GATEWAY_IPV4));
+        devices.addresses()
+                .forEach(address -> desired.routes.add(toLink(IpPrefix.of(address), link.index())));
     }
 
     private Route toLink(IpPrefix prefix, int link) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.member.MembersView;
 import warren.cluster.address.AddressOwners;
@@ -122,6 +123,14 @@ public final class NetworkMap {
         IpAddress ipv4 = ipv4(address);
         return local.containers().stream()
                 .filter(it -> it.address().equals(ipv4))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// This node's device with an address; null if there is none.
+    public @Nullable Device device(IpAddress address) {
+        return local.devices().stream()
+                .filter(it -> it.address().equals(address))
                 .findFirst()
                 .orElse(null);
     }

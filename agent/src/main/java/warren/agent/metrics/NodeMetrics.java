@@ -2,12 +2,15 @@
 package warren.agent.metrics;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
 import warren.agent.diagnostics.AddressTable;
 import warren.agent.diagnostics.Health;
 import warren.agent.diagnostics.PeerSummary;
@@ -28,7 +31,7 @@ import warren.tunnel.uapi.TunnelCounters;
 
 /// Collects the metrics of a running node, one scrape at a time. Thread-safe.
 ///
-/// @param perPeer whether to add the series of each peer
+/// @param perPeer whether to add the series of each peer and device
 /// @param fastPathBytes the VXLAN traffic that bypassed its device
 public record NodeMetrics(
         Host host,
@@ -40,7 +43,8 @@ public record NodeMetrics(
         Supplier<KeyStatus> key,
         boolean perPeer,
         PathTraffic traffic,
-        Loop.Work<ByteCounts> fastPathBytes) {
+        Loop.Work<ByteCounts> fastPathBytes,
+        DeviceSessions sessions) {
     public synchronized Scrape scrape() throws IOException {
         Scrape scrape = new Scrape(true, health.assessWithoutWaiting().findings());
         AddressReport addresses = new AddressTable(map.get()).report(false);
@@ -62,6 +66,7 @@ public record NodeMetrics(
         others.addSummary(scrape);
         if (perPeer) {
             others.addEach(scrape);
+            map.get().local().devices().forEach(device -> addDevice(scrape, device));
             new WireguardMetrics(host.tunnel().interfaceName(), peers).addTo(scrape);
         }
         return scrape;
@@ -76,7 +81,22 @@ public record NodeMetrics(
         scrape.add(Metric.WARREN_KEY_AGE_SECONDS, key.ageSeconds());
         scrape.add(Metric.WARREN_SECRET_EPOCH, gossip.keyring().newest().number());
         scrape.add(Metric.WARREN_CONTAINERS, map.get().local().containers().size());
+        scrape.add(Metric.WARREN_DEVICES, map.get().local().devices().size());
         scrape.addAll(Metric.WARREN_DNS_QUERIES_TOTAL, names.queries());
+    }
+
+    private void addDevice(Scrape scrape, Device device) {
+        String name = device.name();
+        DeviceSessions.Session session = sessions.of(device);
+        Instant handshake = Objects.requireNonNullElse(session.handshake(), Instant.EPOCH);
+        scrape.info(Metric.WARREN_DEVICE_INFO, name, device.address().toString(), device.network());
+        scrape.add(Metric.WARREN_DEVICE_RECEIVE_BYTES_TOTAL, session.rxBytes(), name);
+        scrape.add(Metric.WARREN_DEVICE_TRANSMIT_BYTES_TOTAL, session.txBytes(), name);
+        scrape.add(Metric.WARREN_DEVICE_LAST_HANDSHAKE_SECONDS, handshake.getEpochSecond(), name);
+        if (device.expires() != null) {
+            scrape.add(
+                    Metric.WARREN_DEVICE_EXPIRY_SECONDS, device.expires().getEpochSecond(), name);
+        }
     }
 
     private static void addAddresses(Scrape scrape, AddressReport addresses) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.map.NetworkMap;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -23,7 +24,6 @@ import warren.net.IpAddress;
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
 /// node.
 final class ContainerList {
-    private static final String COMMON_NETWORK = "warren";
 
     private final NetworkMap map;
     private final NetworkTable networks;
@@ -44,6 +44,9 @@ final class ContainerList {
             all.add(entry(name, map.own(), address, state));
         }
 
+        for (Device device : local.devices().values()) { // as other nodes list them
+            all.add(entry(device.name(), map.own(), device.address(), state(false, true)));
+        }
         for (Member peer : map.peers()) {
             Map<IpAddress, List<String>> byAddress = new HashMap<>();
             for (NamedAddress each : published.getOrDefault(peer.id(), List.of())) {
@@ -91,9 +94,9 @@ final class ContainerList {
                 name, node.name(), node.id().toString(), network, address.toString(), state);
     }
 
-    private String name(ContainerNetwork network) {
+    String name(ContainerNetwork network) {
         if (network.isCommon()) {
-            return COMMON_NETWORK;
+            return Names.COMMON_NETWORK;
         }
         NetworkEntry.Definition named = networks.owner(network.number());
         return named == null ? network.toString() : named.name();

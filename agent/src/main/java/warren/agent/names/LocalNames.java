@@ -11,26 +11,29 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.kernel.NodeNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
-/// This node's containers, and the names that it publishes for them. Immutable.
+/// This node's containers and devices, and the names that it publishes for them. Immutable.
 ///
 /// @param encoded the names of each named container, which are reused while it is unchanged
 /// @param unnamedSince when each container that Docker has not named yet was first seen
 /// @param starting those of them that are still worth waiting for
 record LocalNames(
         Map<IpAddress, Container> containers,
+        Map<IpAddress, Device> devices,
         Map<IpAddress, List<NamedAddress>> encoded,
         Map<String, Long> unnamedSince,
         Set<IpAddress> starting,
         List<NamedAddress> published) {
     static final LocalNames NONE =
-            new LocalNames(Map.of(), Map.of(), Map.of(), Set.of(), List.of());
+            new LocalNames(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), List.of());
 
     /// After this, a container that Docker never names stops delaying negative responses.
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -39,6 +42,7 @@ record LocalNames(
     LocalNames next(
             OverlayNetwork overlay,
             Collection<Container> attached,
+            List<Device> admitted,
             @Nullable NamedAddress self,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
@@ -71,9 +75,13 @@ record LocalNames(
                         .noneMatch(it -> it.name().equals(self.name()))) {
             names.addFirst(self);
         }
+        // Last, so that they are left out before containers if gossip cannot carry all names.
+        admitted.forEach(
+                it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
         names.sort(Comparator.comparing(NameEncoding::isDispensable));
         return new LocalNames(
                 byAddress,
+                admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),
                 named,
                 unnamed,
                 awaited,
@@ -88,6 +96,10 @@ record LocalNames(
     }
 
     Scope scope(OverlayNetwork overlay, List<IpAddress> client) {
+        Device device = devices.get(client.getFirst());
+        if (device != null) {
+            return Scope.of(overlay, device);
+        }
         return client.contains(NodeNetwork.GATEWAY_IPV4)
                 ? Scope.HOST
                 : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));

@@ -11,10 +11,12 @@ import warren.agent.config.Ipv6Answers;
 import warren.agent.dns.DnsListeners;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
+import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ClusterContainer;
@@ -30,6 +32,9 @@ public final class Names implements AutoCloseable {
     /// For `resolv.conf`, ahead of the host's domains. Names under it get the records of short
     /// names.
     public static final String SEARCH_DOMAIN = "short." + DOMAIN;
+
+    /// What users call the network of all containers that are not on an isolated one.
+    public static final String COMMON_NETWORK = "warren";
 
     private final Host host;
     private final LiveMap map;
@@ -67,7 +72,11 @@ public final class Names implements AutoCloseable {
                         : null;
         LocalNames next =
                 local.next(
-                        now.cluster().network(), now.local().containers(), self, host.nanoTime());
+                        now.cluster().network(),
+                        now.local().containers(),
+                        now.local().admittedDevices(),
+                        self,
+                        host.nanoTime());
         local = next;
         gossip.names().publish(next.published()); // each time, because a busy loop may drop it
     }
@@ -75,7 +84,8 @@ public final class Names implements AutoCloseable {
     /// Publishes the map's containers and answers their queries. Their links must be configured.
     public void serve() {
         publish();
-        listeners.serve(map.get().local().containers());
+        LocalState now = map.get().local();
+        listeners.serve(now.containers(), !now.devices().isEmpty());
     }
 
     private final class LiveDirectory implements Resolver.Directory {
@@ -108,6 +118,16 @@ public final class Names implements AutoCloseable {
     /// The addresses of the containers with a name, or else of the nodes; local ones first.
     public List<IpAddress> find(String name) {
         return directory.table().find(NamedAddress.ofTitle(name), _ -> true, true);
+    }
+
+    /// Whether a container, device or node on that network has the name.
+    public boolean isTaken(String name, ContainerNetwork network) {
+        return !directory.table().find(NamedAddress.ofTitle(name), network::equals, true).isEmpty();
+    }
+
+    /// `warren`, the name of a named network, or the subnet of another isolated one.
+    public String title(ContainerNetwork network) {
+        return new ContainerList(map.get(), gossip.networks().table()).name(network);
     }
 
     public List<ClusterContainer> containers() {

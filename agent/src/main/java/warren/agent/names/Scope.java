@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.device.Device;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
@@ -17,7 +18,8 @@ import warren.net.IpAddress;
 /// What one DNS client can see. Immutable.
 ///
 /// @param networks in the order in which they are searched
-record Scope(List<Network> networks) {
+/// @param hasIpv6 whether the client can use IPv6 addresses of the overlay
+record Scope(List<Network> networks, boolean hasIpv6) {
     /// @param names the client's own on that network
     /// @param isDocker whether Docker attached the client
     record Network(Predicate<ContainerNetwork> matches, ContainerNames names, boolean isDocker) {
@@ -34,7 +36,8 @@ record Scope(List<Network> networks) {
             new Scope(
                     List.of(
                             new Network(ContainerNetwork::isCommon, NO_NAMES, false),
-                            new Network(_ -> true, NO_NAMES, false)));
+                            new Network(_ -> true, NO_NAMES, false)),
+                    true);
 
     /// Searches a container's networks in the order of their names.
     static Scope of(OverlayNetwork overlay, Stream<Container> attachments) {
@@ -42,7 +45,14 @@ record Scope(List<Network> networks) {
                 attachments
                         .sorted(Comparator.comparing(it -> it.names().network()))
                         .map(it -> Network.of(overlay, it))
-                        .toList());
+                        .toList(),
+                true);
+    }
+
+    static Scope of(OverlayNetwork overlay, Device device) {
+        ContainerNetwork own = overlay.around(device.address());
+        ContainerNames names = ContainerNames.of(device.name(), List.of(), device.network());
+        return new Scope(List.of(new Network(own::equals, names, false)), false);
     }
 
     boolean includes(ContainerNetwork network) {

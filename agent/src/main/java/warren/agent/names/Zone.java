@@ -56,7 +56,7 @@ final class Zone {
             // A name above an existing one exists too (RFC 8020).
             return found.isEmpty() && !table.hasNamesUnder(local, scope::includes)
                     ? null
-                    : respond(query, found, ipv6 != Ipv6Answers.OFF);
+                    : respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
         }
         IpAddress address = overlayAddress(name);
         return address == null
@@ -75,7 +75,9 @@ final class Zone {
             return null;
         }
         List<IpAddress> found = scope.find(table, name, !dotted);
-        return found.isEmpty() ? null : respond(query, found, ipv6 == Ipv6Answers.ON);
+        return found.isEmpty()
+                ? null
+                : respond(query, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());
     }
 
     /// Other types get an empty response: after NXDOMAIN for AAAA, musl ignores the A records too.

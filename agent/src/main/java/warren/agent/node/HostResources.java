@@ -57,6 +57,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         files.directory().delete(NodeFiles.PENDING_JOIN);
         files.forget();
         host.tunnel().remove();
+        host.tunnel().forDevices().remove();
         // A node that could not run has not detached its containers.
         deleteLinks(NodeNetwork::isContainerLink);
         clearKernel();

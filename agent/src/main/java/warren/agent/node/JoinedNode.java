@@ -171,6 +171,12 @@ final class JoinedNode implements AutoCloseable {
                     "stop them, or run `warren detach NAME` for those attached"
                             + " manually, or leave with --force");
         }
+        int devices = components.map.get().local().devices().size();
+        if (devices > 0 && !force) {
+            throw Refusal.of(
+                    "this node is the gateway of " + devices + " device(s)",
+                    "remove them with `warren device remove NAME`, or leave with --force");
+        }
         Finding unsavable = attached.isEmpty() ? null : components.files.directory().repair();
         if (unsavable != null) { // or it would fail with only some of them detached
             throw Refusal.of(unsavable.line(), null);

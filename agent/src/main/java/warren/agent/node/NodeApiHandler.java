@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.api.DeviceApi;
 import warren.agent.api.InvitationApi;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
@@ -73,7 +74,8 @@ record NodeApiHandler(
         Diagnostics diagnostics,
         Loop.Work<JoinToken> joinToken,
         InvitationApi invitations,
-        NetworkApi networks)
+        NetworkApi networks,
+        DeviceApi devices)
         implements NodeApi {
 
     @Override

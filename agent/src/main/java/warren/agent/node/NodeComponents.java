@@ -14,6 +14,9 @@ import warren.agent.container.Attacher;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerRecovery;
 import warren.agent.container.Containers;
+import warren.agent.device.DeviceSessions;
+import warren.agent.device.Devices;
+import warren.agent.diagnostics.DeviceChecks;
 import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.DuplicateNodes;
 import warren.agent.diagnostics.LocalHealth;
@@ -45,6 +48,7 @@ import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FastPathStep;
 import warren.agent.reconcile.FirewallStep;
+import warren.agent.reconcile.GatewayStep;
 import warren.agent.reconcile.KernelStep;
 import warren.agent.reconcile.KeyRotation;
 import warren.agent.reconcile.Reconciler;
@@ -104,6 +108,7 @@ final class NodeComponents {
     private final RecordPublisher publisher;
     private final NamedNetworks networks;
     private final RouteHealth routes;
+    private final GatewayStep gateway;
 
     NodeComponents(
             Host host,
@@ -165,7 +170,11 @@ final class NodeComponents {
                         fastPath,
                         host.tunnel(),
                         () -> paths.ports(port),
-                        config.served());
+                        config.served(),
+                        services.devicePort());
+        var devices = new Devices(files.directory(), containers, self, host.random());
+        var sessions = new DeviceSessions();
+        gateway = new GatewayStep(host, kernel, map, devices, sessions, services.devicePort());
         var keys = new TunnelKeys(node.identity(), () -> gossip.keyring().secrets());
         var tunnel =
                 new TunnelStep(
@@ -181,6 +190,7 @@ final class NodeComponents {
                         containerStep,
                         firewall,
                         tunnel,
+                        gateway,
                         new KernelStep(kernel, vxlan),
                         fastPath);
 
@@ -194,7 +204,13 @@ final class NodeComponents {
                         gossip.networks(),
                         services.dockerSocket());
         gossip.networks().onChange(docker::wake);
-        networks = new NamedNetworks(host, cluster.network(), gossip, docker, this::containers);
+        networks =
+                new NamedNetworks(
+                        host,
+                        cluster.network(),
+                        gossip,
+                        docker,
+                        () -> map.get().local().attachedAddresses());
         cni = new CniEngine(files, cluster, attachments);
 
         clock = new ClockWatch(host, keyRotation::clockWentBack);
@@ -234,6 +250,8 @@ final class NodeComponents {
                         names,
                         rejoiner,
                         fastPath::status,
+                        new DeviceChecks(
+                                host, sessions, reconciler::observeDevices, services.devicePort()),
                         port);
         metrics =
                 new NodeMetrics(
@@ -246,7 +264,8 @@ final class NodeComponents {
                         keyRotation::status,
                         services.metricsPerPeer(),
                         new PathTraffic(),
-                        fastPath::vxlanBytes);
+                        fastPath::vxlanBytes,
+                        sessions);
         var endpoints = new NodeEndpoints(gossip, reconciler, settings, cluster, port);
         api =
                 new NodeApiHandler(
@@ -265,7 +284,20 @@ final class NodeComponents {
                         diagnostics,
                         this::token,
                         invitations,
-                        networks);
+                        networks,
+                        new DeviceApiHandler(
+                                host,
+                                config,
+                                map,
+                                gossip,
+                                rejoiner,
+                                settings,
+                                names,
+                                attachments,
+                                reconciler,
+                                gateway,
+                                devices,
+                                sessions));
         registerFindings();
     }
 
@@ -297,6 +329,7 @@ final class NodeComponents {
         health.add(Check.CONTAINERS, cni::problems);
         health.add(Check.CONTAINERS, networks::problems);
         health.add(Check.CONTAINERS, names::problems);
+        health.add(Check.CONTAINERS, gateway::problems);
     }
 
     /// A failed pass also explains why gossip cannot listen.

@@ -18,7 +18,6 @@ import warren.cluster.node.RecordBudget;
 import warren.control.Endpoints;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
-import warren.net.IpPrefix;
 
 /// Validates, shows and changes the endpoints that an operator configures. Thread-safe.
 record NodeEndpoints(
@@ -36,12 +35,8 @@ record NodeEndpoints(
 
     Endpoints replace(List<String> texts) throws IOException {
         List<HostPort> endpoints = parse(texts, tunnelPort).stream().distinct().toList();
-        List<IpPrefix> overlay = NodeAddress.inside(cluster);
         for (HostPort each : endpoints) {
-            if (each.isLiteral() && overlay.stream().anyMatch(it -> it.contains(each.address()))) {
-                throw Refusal.of(
-                        each.host() + " is inside the overlay network", "use an underlay address");
-            }
+            refuseOverlay(each, cluster);
         }
         reconciler.run(() -> save(endpoints));
         reconciler.passNow();
@@ -76,6 +71,16 @@ record NodeEndpoints(
             throw Refusal.of("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null);
         }
         return endpoints;
+    }
+
+    static void refuseOverlay(HostPort endpoint, ClusterDescriptor cluster)
+            throws RefusedException {
+        if (endpoint.isLiteral()
+                && NodeAddress.inside(cluster).stream()
+                        .anyMatch(it -> it.contains(endpoint.address()))) {
+            throw Refusal.of(
+                    endpoint.host() + " is inside the overlay network", "use an underlay address");
+        }
     }
 
     private static void refuseUnreachable(HostPort endpoint) throws RefusedException {

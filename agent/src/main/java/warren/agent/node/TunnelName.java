@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
 import warren.linux.route.Link;
@@ -24,7 +25,7 @@ final class TunnelName {
     static String choose(String configured, NodeFiles files, Snapshot snapshot) throws IOException {
         String before = files.interfaceFor(configured);
         String name = before == null ? configured : before;
-        while (isTaken(snapshot.link(name))) {
+        while (isTaken(snapshot.link(name)) || name.equals(NodeNetwork.DEVICE_LINK)) {
             name = next(name);
         }
         if (!name.equals(configured)) {

@@ -95,6 +95,11 @@ public enum ProblemCode {
     DOCKER_NETWORK_FAILED(Impact.OTHER),
     NETWORK_CONFLICT(Impact.OTHER),
     NETWORKS_ISOLATED(Impact.OTHER),
+
+    // Devices
+    DEVICE_UNREACHABLE(Impact.OTHER),
+    DEVICES_FAILED(Impact.OTHER),
+    FIREWALL_DROPS_DEVICES(Impact.OTHER),
     ;
 
     /// What a problem on a node can explain.

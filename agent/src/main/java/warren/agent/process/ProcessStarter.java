@@ -19,6 +19,11 @@ import warren.tunnel.DetachedProcess;
 /// @param launcher the command that runs Warren
 /// @param environment the agent's environment
 public record ProcessStarter(List<String> launcher, Map<String, String> environment) {
+    /// The roles of a WireGuard process: for other nodes, and for devices.
+    public static final String TUNNEL = "tunnel";
+
+    public static final String GATEWAY = "gateway";
+
     private static final String LOG_LEVEL = "LOG_LEVEL";
     private static final Path UNIT_FILES = Path.of("/run/warren/units");
 
@@ -47,9 +52,9 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
     }
 
     /// @param log receives a child's error output; a unit logs to the journal
-    public DetachedProcess startTunnel(String name, Map<String, String> variables, Path log)
-            throws IOException {
-        return start("tunnel", List.of("wireguard", "-f", name), variables, log);
+    public DetachedProcess startTunnel(
+            String role, String name, Map<String, String> variables, Path log) throws IOException {
+        return start(role, List.of("wireguard", "-f", name), variables, log);
     }
 
     DetachedProcess startRelay(Path directory, Map<String, String> variables) throws IOException {
@@ -72,7 +77,7 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
     }
 
     private String unit(String role) {
-        return "warren-" + role + "@" + build();
+        return (role.equals(GATEWAY) ? "warren-tunnel@gateway-" : "warren-" + role + "@") + build();
     }
 
     private DetachedProcess start(

@@ -9,6 +9,7 @@ import java.util.Map;
 import warren.agent.container.AddressUse;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
+import warren.agent.device.Device;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.names.Names;
@@ -66,7 +67,9 @@ public final class ContainerStep {
     void settle(long nowNanos, List<Finding> found) throws IOException {
         List<Member> members = map.get().view().members();
         conflicts = containers.settle(members, nowNanos);
-        conflicts.forEach(it -> found.add(AddressUse.describe(it, members, containers::titled)));
+        conflicts.stream()
+                .filter(it -> !Device.isAllocation(it.container())) // see GatewayStep
+                .forEach(it -> found.add(AddressUse.describe(it, members, containers::titled)));
         for (IpAddress address : containers.unpublished()) {
             found.add(
                     ProblemCode.RECORD_FULL.of(

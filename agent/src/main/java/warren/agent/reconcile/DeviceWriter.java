@@ -55,7 +55,7 @@ record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
             change = change.withPrivateKey(privateKey);
         }
         List<PeerConfig> peers = peerChanges(desiredPeers, state.peers(), byNode, recreate);
-        apply(change.withPeers(peers));
+        apply(tunnel, change.withPeers(peers));
         if (!peers.isEmpty()) {
             LOG.log(
                     Level.DEBUG,
@@ -93,14 +93,15 @@ record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
         return changes;
     }
 
-    private void apply(DeviceConfig change) throws IOException {
+    /// Applies a change that sets the port, and explains a conflict.
+    static void apply(Tunnel tunnel, DeviceConfig change) throws IOException {
         try {
             tunnel.apply(change);
         } catch (UapiException | NetlinkException e) {
             if (errno(e) == Errno.EADDRINUSE) {
                 throw new ProblemException(
                         ProblemCode.TUNNEL_PORT_IN_USE.of(
-                                "another program uses UDP " + listenPort,
+                                "another program uses UDP " + change.listenPort(),
                                 "stop it, or choose another port in " + AgentConfig.FILE),
                         e);
             }

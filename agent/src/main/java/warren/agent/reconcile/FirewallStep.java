@@ -8,6 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -27,6 +28,7 @@ import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.OverlayNetwork;
 import warren.control.Finding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -41,6 +43,7 @@ public final class FirewallStep {
     private final Tunnel tunnel;
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
+    private final int devicePort;
 
     /// The filters of the last ruleset. Deriving one takes two hashes.
     private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
@@ -57,7 +60,8 @@ public final class FirewallStep {
             FastPathStep fastPath,
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
-            List<Integer> served) {
+            List<Integer> served,
+            int devicePort) {
         this.kernel = kernel;
         this.filter = filter;
         this.vxlan = vxlan;
@@ -65,6 +69,7 @@ public final class FirewallStep {
         this.tunnel = tunnel;
         this.ports = ports;
         this.served = served;
+        this.devicePort = devicePort;
     }
 
     PacketFilter filter() {
@@ -162,15 +167,31 @@ public final class FirewallStep {
                         ports.get(),
                         vxlan.near(),
                         isolation(map),
-                        served));
+                        served,
+                        devices(map)));
+    }
+
+    private NftRuleset.Devices devices(NetworkMap map) {
+        OverlayNetwork overlay = map.cluster().network();
+        List<NftRuleset.DeviceFilter> all = new ArrayList<>();
+        for (Device device : map.local().admittedDevices()) {
+            IpPrefix network = overlay.around(device.address()).prefix();
+            all.add(
+                    new NftRuleset.DeviceFilter(
+                            device.address(),
+                            network,
+                            Device.dnsServer(network),
+                            device.expires()));
+        }
+        return new NftRuleset.Devices(devicePort, overlay.separate(), all);
     }
 
     static NftRuleset.Isolation isolation(NetworkMap map) {
         ClusterDescriptor cluster = map.cluster();
         IpPrefix all = cluster.network().separate();
         List<IpPrefix> here =
-                map.local().containers().stream()
-                        .map(container -> cluster.network().around(container.address()))
+                map.local().attachedAddresses().stream()
+                        .map(cluster.network()::around)
                         .filter(network -> !network.isCommon())
                         .distinct()
                         .sorted(Comparator.comparing(ContainerNetwork::number))

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.device.Device;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
 import warren.agent.kernel.Kernel;
@@ -183,7 +184,16 @@ public final class KernelStep {
                 List.of(map.cluster().network().prefix(), NodeAddress.containers(cluster)),
                 hostAddresses(map),
                 peers(map),
-                ports);
+                ports,
+                deviceLink(map, snapshot));
+    }
+
+    private static NodeNetwork.@Nullable DeviceLink deviceLink(NetworkMap map, Snapshot snapshot) {
+        Link link = snapshot.link(NodeNetwork.DEVICE_LINK);
+        return link == null || !Snapshot.isOurs(link)
+                ? null
+                : new NodeNetwork.DeviceLink(
+                        link, map.local().admittedDevices().stream().map(Device::address).toList());
     }
 
     private static List<IpAddress> hostAddresses(NetworkMap map) {

@@ -58,6 +58,7 @@ public final class Reconciler {
     private final ContainerStep containers;
     private final FirewallStep firewall;
     private final TunnelStep tunnel;
+    private final GatewayStep gateway;
     private final KernelStep kernel;
     private final FastPathStep fastPath;
 
@@ -73,6 +74,7 @@ public final class Reconciler {
             ContainerStep containers,
             FirewallStep firewall,
             TunnelStep tunnel,
+            GatewayStep gateway,
             KernelStep kernel,
             FastPathStep fastPath) {
         this.host = host;
@@ -87,6 +89,7 @@ public final class Reconciler {
         this.containers = containers;
         this.firewall = firewall;
         this.tunnel = tunnel;
+        this.gateway = gateway;
         this.kernel = kernel;
         this.fastPath = fastPath;
     }
@@ -151,6 +154,20 @@ public final class Reconciler {
                 });
     }
 
+    /// Changes the devices, applies that to their interface even if the rest of a pass fails, and
+    /// runs a full pass.
+    public <T> T changeDevices(Loop.Work<T> change) throws IOException {
+        return call(
+                () -> {
+                    T result = change.run();
+                    gateway.publish();
+                    containers.publish();
+                    gateway.apply(kernel.snapshot());
+                    fullPass();
+                    return result;
+                });
+    }
+
     /// Runs work on the loop and waits for its result.
     public <T> T call(Loop.Work<T> work) throws IOException {
         return loop.call(work, TIMEOUT);
@@ -167,7 +184,13 @@ public final class Reconciler {
                     DeviceState state = host.tunnel().state();
                     paths.observe(state);
                     state.destroy();
+                    gateway.observe();
                 });
+    }
+
+    /// Reads the devices' handshakes and traffic now.
+    public void observeDevices() throws IOException {
+        run(gateway::observe);
     }
 
     /// Waits until the tunnel to a member is up, or until `status` would report the member.
@@ -216,6 +239,7 @@ public final class Reconciler {
         boolean check = schedule.isCheckDue(nowNanos);
         if (schedule.isFullPassDue(nowNanos)
                 || host.tunnel().isReplacing()
+                || gateway.isDue()
                 || (check && !filter.isOpen())) {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
@@ -292,7 +316,9 @@ public final class Reconciler {
         containers.serveDns();
         status.report(found);
         schedule.fullPassEnded(
-                found.isEmpty(), isWaiting() || fastPath.isWaiting(), host.nanoTime());
+                found.isEmpty(),
+                isWaiting() || fastPath.isWaiting() || gateway.isWaiting(),
+                host.nanoTime());
         if (found.isEmpty() && firewall.isOutdated(map.get())) {
             schedule.requestPass();
         }
@@ -301,6 +327,7 @@ public final class Reconciler {
 
     private void reconcile(List<Finding> found) throws IOException {
         Snapshot before = kernel.snapshot();
+        gateway.publish();
         containers.publish();
         firewall.secure(map, before, publisher.trusted(new HostNetwork(before)));
         firewall.open(map.get(), before, host.nanoTime(), found);
@@ -313,6 +340,7 @@ public final class Reconciler {
         publisher.publish(now);
         updateTunnel(now);
         containers.sweep(snapshot, found);
+        gateway.apply(snapshot);
 
         NetworkMap applied = map.get();
         fastPath.apply(applied, kernel.apply(applied, link.index(), before, found), link.index());

@@ -24,9 +24,8 @@ record TunnelLink(Tunnel tunnel, Kernel kernel) {
     /// The kinds of link that a tunnel of ours can be, see [Tunnel#kind()].
     private static final List<String> TUNNEL_KINDS = List.of("tun", "wireguard");
 
-    /// Removes former tunnels, and fails if another program's interface has the tunnel's name.
+    /// Fails if another program's interface has the tunnel's name.
     void prepare(Snapshot snapshot, PrivateKey privateKey) throws IOException {
-        removeFormer(snapshot);
         Link before = snapshot.link(tunnel.interfaceName());
         if (before != null
                 && !Snapshot.isOurs(before)
@@ -61,12 +60,13 @@ record TunnelLink(Tunnel tunnel, Kernel kernel) {
 
     /// Removes tunnels of ours with other names, as after the setting was changed. Deleting the
     /// interface stops the device.
-    private void removeFormer(Snapshot snapshot) throws IOException {
+    void removeFormer(Snapshot snapshot) throws IOException {
         for (Link link : snapshot.links()) {
             boolean former =
                     Snapshot.isOurs(link)
                             && TUNNEL_KINDS.contains(String.valueOf(link.kind()))
-                            && !link.name().equals(tunnel.interfaceName());
+                            && !link.name().equals(tunnel.interfaceName())
+                            && !link.name().equals(NodeNetwork.DEVICE_LINK);
             if (former) {
                 kernel.apply(new Change.DeleteLink(link.index()));
                 LOG.log(Level.INFO, "former tunnel removed interface={0}", link.name());

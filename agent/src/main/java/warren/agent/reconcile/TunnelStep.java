@@ -67,6 +67,7 @@ public final class TunnelStep {
 
     /// Starts the tunnel if necessary and marks its interface. Refuses another program's.
     Link ensure(Snapshot snapshot) throws IOException {
+        link.removeFormer(snapshot);
         link.prepare(snapshot, privateKey);
         Tunnel.Found found = tunnel.ensure();
         desired.resume(found == Tunnel.Found.STARTED ? currentPeers() : List.of());

@@ -57,6 +57,7 @@ import warren.net.PublicKey;
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
 /// | `containers.json` | the attached containers                     | reconcile loop          |
 /// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
+/// | `devices.json`    | the devices and their gateway's key         | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
@@ -96,6 +97,7 @@ public final class NodeFiles {
     public static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
+    public static final String DEVICES = "devices.json";
     public static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     public static final String DOCKER = "docker";
@@ -367,6 +369,7 @@ public final class NodeFiles {
                         KEY_OWNERS,
                         CONTAINERS,
                         LEASES,
+                        DEVICES,
                         INVITATIONS,
                         INTERFACE,
                         DOCKER,

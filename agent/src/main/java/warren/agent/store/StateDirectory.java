@@ -131,7 +131,7 @@ public final class StateDirectory {
 
     /// Like [#write], and then overwrites the previous content with zeros, unless a link such as a
     /// backup's still refers to it.
-    void writeAndWipe(String name, byte[] content) throws IOException {
+    public void writeAndWipe(String name, byte[] content) throws IOException {
         Path file = path(name);
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 || !Files.isWritable(file)

@@ -30,14 +30,15 @@ public final class KernelTunnel implements Tunnel {
     /// Null until it is needed: opening it loads the kernel module.
     private @Nullable Wireguard wireguard;
 
-    private KernelTunnel(String interfaceName, Rtnetlink rtnetlink) {
+    private KernelTunnel(String interfaceName, Rtnetlink rtnetlink, @Nullable Wireguard wireguard) {
+        this.wireguard = wireguard;
         this.interfaceName = interfaceName;
         this.rtnetlink = rtnetlink;
     }
 
     /// In the network namespace of the calling thread. Changes nothing.
     public static KernelTunnel open(String interfaceName) throws IOException {
-        return new KernelTunnel(interfaceName, Rtnetlink.open());
+        return new KernelTunnel(interfaceName, Rtnetlink.open(), null);
     }
 
     /// Creates and deletes a trial device, unless Warren already has one.
@@ -67,6 +68,11 @@ public final class KernelTunnel implements Tunnel {
     @Override
     public String interfaceName() {
         return interfaceName;
+    }
+
+    @Override
+    public Tunnel forDevices() {
+        return new KernelTunnel(NodeNetwork.DEVICE_LINK, rtnetlink, wireguard);
     }
 
     @Override

@@ -50,6 +50,11 @@ public final class MigratingTunnel implements Tunnel {
     }
 
     @Override
+    public Tunnel forDevices() {
+        return new MigratingTunnel(chosen.forDevices(), former.forDevices());
+    }
+
+    @Override
     public void use(String interfaceName) {
         chosen.use(interfaceName);
         former.use(interfaceName);

@@ -28,6 +28,10 @@ public interface Tunnel {
     /// The name of its interface. Called on any thread.
     String interfaceName();
 
+    /// A second tunnel of the same kind, with the interface `NodeNetwork.DEVICE_LINK`. Starts
+    /// nothing.
+    Tunnel forDevices();
+
     /// Uses another interface name from the next [#ensure()] on.
     void use(String interfaceName);
 

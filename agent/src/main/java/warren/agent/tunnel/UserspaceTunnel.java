@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.process.BuildStamp;
 import warren.agent.process.ProcessStarter;
 import warren.agent.process.ProcessSupervisor;
@@ -35,7 +36,9 @@ public final class UserspaceTunnel implements Tunnel {
     /// the machine may be slow, and a second process would only make it slower.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private final ProcessStarter processes;
     private final Path socketDirectory;
+    private final Path errors;
     private final Duration timeout;
     private final ProcessSupervisor supervisor;
     private volatile String interfaceName;
@@ -59,13 +62,25 @@ public final class UserspaceTunnel implements Tunnel {
             Path socketDirectory,
             Path errors,
             Duration timeout) {
+        this(ProcessStarter.TUNNEL, interfaceName, processes, socketDirectory, errors, timeout);
+    }
+
+    private UserspaceTunnel(
+            String role,
+            String interfaceName,
+            ProcessStarter processes,
+            Path socketDirectory,
+            Path errors,
+            Duration timeout) {
         this.interfaceName = interfaceName;
+        this.processes = processes;
+        this.errors = errors;
 
         this.socketDirectory = socketDirectory;
         BuildStamp stamp =
                 new BuildStamp(
-                        "tunnel",
-                        errors.resolveSibling("tunnel.build"),
+                        role,
+                        errors.resolveSibling(role + ".build"),
                         processes,
                         this::socketIdentity);
         this.timeout = timeout;
@@ -76,7 +91,7 @@ public final class UserspaceTunnel implements Tunnel {
                         variables -> {
                             Map<String, String> all = new HashMap<>(variables);
                             all.put(DetachedProcess.ALIAS_VARIABLE, Kernel.ALIAS);
-                            return processes.startTunnel(interfaceName(), all, errors);
+                            return processes.startTunnel(role, interfaceName(), all, errors);
                         },
                         warning -> LOG.log(Level.WARNING, "{0}", warning));
     }
@@ -94,6 +109,18 @@ public final class UserspaceTunnel implements Tunnel {
     @Override
     public String interfaceName() {
         return interfaceName;
+    }
+
+    @Override
+    public Tunnel forDevices() {
+        String role = ProcessStarter.GATEWAY;
+        return new UserspaceTunnel(
+                role,
+                NodeNetwork.DEVICE_LINK,
+                processes,
+                socketDirectory,
+                errors.resolveSibling(role + ".log"),
+                timeout);
     }
 
     @Override

@@ -198,6 +198,11 @@ class HttpApiTest {
         private String detached;
 
         @Override
+        public DeviceApi devices() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public Membership init(InitRequest request) {
             return new Membership("c", "n", "init " + request.name(), "i", "a");
         }

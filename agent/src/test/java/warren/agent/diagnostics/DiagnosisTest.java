@@ -50,7 +50,8 @@ class DiagnosisTest {
                                                         "/run/netns/web",
                                                         !state.equals("down"),
                                                         state.equals("up")))
-                                .toList());
+                                .toList(),
+                        List.of());
         return new PathSide(name, clock, 1L, checks.steps(), checks.findings());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,7 +20,8 @@ final class Rulesets {
         RELAY,
         VXLAN,
         ISOLATION,
-        SERVED
+        SERVED,
+        DEVICES
     }
 
     static final NftRuleset FULL = without();
@@ -59,7 +61,26 @@ final class Rulesets {
                 new NftRuleset.Ports(51820, 40000, used.contains(Use.RELAY) ? 40001 : 0),
                 used.contains(Use.VXLAN) ? senders : List.of(),
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
-                used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of());
+                used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of(),
+                used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE);
+    }
+
+    private static NftRuleset.Devices devices() {
+        return new NftRuleset.Devices(
+                51823,
+                IpPrefix.parse("10.100.192.0/18"),
+                List.of(
+                        device("10.100.4.8", "10.100.0.0/16", null),
+                        device(
+                                "10.100.200.8",
+                                "10.100.200.0/24",
+                                Instant.ofEpochSecond(4_000_000_000L))));
+    }
+
+    private static NftRuleset.DeviceFilter device(String address, String network, Instant expires) {
+        IpPrefix prefix = IpPrefix.parse(network);
+        return new NftRuleset.DeviceFilter(
+                IpAddress.parse(address), prefix, prefix.address(), expires);
     }
 
     /// [#FULL] with further containers.
@@ -82,7 +103,8 @@ final class Rulesets {
                 FULL.ports(),
                 FULL.vxlanSenders(),
                 FULL.isolation(),
-                FULL.served());
+                FULL.served(),
+                FULL.devices());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -95,7 +117,8 @@ final class Rulesets {
                 FULL.ports(),
                 senders,
                 NftRuleset.Isolation.NONE,
-                List.of());
+                List.of(),
+                NftRuleset.Devices.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

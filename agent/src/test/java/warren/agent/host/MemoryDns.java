@@ -17,7 +17,7 @@ public record MemoryDns(DnsHandler handler) implements DnsListeners {
     }
 
     @Override
-    public void serve(Collection<Container> containers) {}
+    public void serve(Collection<Container> containers, boolean devices) {}
 
     @Override
     public List<String> problems() {

@@ -77,7 +77,8 @@ class ProbeSocketTest {
                         new NftRuleset.Ports(PORT, socket.port(), 0),
                         List.of(),
                         NftRuleset.Isolation.NONE,
-                        List.of());
+                        List.of(),
+                        NftRuleset.Devices.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

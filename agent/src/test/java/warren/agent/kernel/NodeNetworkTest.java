@@ -277,6 +277,7 @@ class NodeNetworkTest {
                                         IpAddress.parse("10.100.4.2"),
                                         IpAddress.parse("fd22::a64:402"),
                                         NodeNetwork.gateways(OverlayNetwork.DEFAULT.common())))
-                        : List.of());
+                        : List.of(),
+                null);
     }
 }

@@ -115,6 +115,7 @@ class ResolverTest implements Resolver.Directory {
         return LocalNames.NONE.next(
                 TestNodes.DESCRIPTOR.network(),
                 here,
+                List.of(),
                 new NamedAddress("self", IpAddress.parse("10.100.0.1")),
                 0);
     }
@@ -127,6 +128,7 @@ class ResolverTest implements Resolver.Directory {
                 LocalNames.NONE.next(
                         TestNodes.DESCRIPTOR.network(),
                         there,
+                        List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
                         0);
         NetworkMap map = TestMaps.of(self, member);
@@ -364,11 +366,17 @@ class ResolverTest implements Resolver.Directory {
     @Test
     void stopsWaitingForAContainerThatIsNeverNamed() {
         List<Container> stuck = List.of(unnamed(APP));
-        LocalNames first = LocalNames.NONE.next(TestNodes.DESCRIPTOR.network(), stuck, null, 0);
+        LocalNames first =
+                LocalNames.NONE.next(TestNodes.DESCRIPTOR.network(), stuck, List.of(), null, 0);
         assertEquals(1, first.published().size());
         assertEquals(
                 List.of(),
-                first.next(TestNodes.DESCRIPTOR.network(), stuck, null, TimeUnit.MINUTES.toNanos(1))
+                first.next(
+                                TestNodes.DESCRIPTOR.network(),
+                                stuck,
+                                List.of(),
+                                null,
+                                TimeUnit.MINUTES.toNanos(1))
                         .published());
     }
 }

@@ -40,6 +40,7 @@ import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
+import warren.control.DeviceRequest;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -145,6 +146,12 @@ class LostStateTest {
                     runRemedy(problem(name));
                 }
             }
+            case "devices.json" -> {
+                if (damage != Damage.MISSING) {
+                    assertTrue(problems().contains(a.file(name) + " is damaged"), problems());
+                    Files.write(a.file(name), backup);
+                }
+            }
             default -> assertEquals(Status.State.JOINED, a.daemon().status().state(), problems());
         }
 
@@ -165,6 +172,11 @@ class LostStateTest {
                     a.daemon().node().networks().create(new NetworkRequest("backend", null, false));
             case "invitations" ->
                     a.daemon().node().invitations().create(new InviteRequest(null, null));
+            case "devices.json" ->
+                    a.daemon()
+                            .node()
+                            .devices()
+                            .add(new DeviceRequest("laptop", null, null, null, false, null));
             case "secret-age" -> a.configure("secret-rotation = 30d\n");
             case "key-age" -> a.daemon().node().rotateKey();
             default -> {}

@@ -308,7 +308,8 @@ final class WiredNode implements AutoCloseable {
                         fastPath,
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
-                        List.of());
+                        List.of(),
+                        0);
         routes = new KernelStep(kernel, vxlan);
     }
 

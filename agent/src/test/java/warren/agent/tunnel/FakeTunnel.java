@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.Endpoint;
@@ -73,6 +74,7 @@ public final class FakeTunnel implements Tunnel {
     private boolean running;
     private boolean broken;
     private int changes;
+    private @Nullable FakeTunnel devices;
 
     public FakeTunnel() {
         this(null);
@@ -119,6 +121,15 @@ public final class FakeTunnel implements Tunnel {
     @Override
     public String interfaceName() {
         return name;
+    }
+
+    @Override
+    public FakeTunnel forDevices() {
+        if (devices == null) {
+            devices = new FakeTunnel(kernel);
+            devices.use(NodeNetwork.DEVICE_LINK);
+        }
+        return devices;
     }
 
     @Override

@@ -91,7 +91,8 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                 List.of(IpPrefix.parse("10.100.0.0/16")),
                 List.of(),
                 peers,
-                List.of());
+                List.of(),
+                null);
     }
 
     /// As `wg setconf` reads it.

@@ -48,6 +48,7 @@ final class WebRoutes {
                 case "api/status" -> Response.json(agent.status().jsonText());
                 case "api/peers" -> Response.json(Message.jsonText(agent.peers()));
                 case "api/containers" -> Response.json(Message.jsonText(agent.containers()));
+                case "api/devices" -> Response.json(Message.jsonText(agent.devices()));
                 case "api/matrix" -> matrix(values(rawQuery, "row"), values(rawQuery, "column"));
                 case "api/why" -> why(values(rawQuery, "from"), values(rawQuery, "to"));
                 default -> file(path);

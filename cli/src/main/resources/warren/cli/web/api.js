@@ -8,11 +8,12 @@
  * @typedef {Identity & {state: string, endpoint: ?string, problems: string[]}} Member
  * @typedef {{node: ?LocalNode, findings: Finding[], problems: string[]}} Status
  * @typedef {{name: string, node: string, nodeId: string, network: string, address: string, state: string}} Container
+ * @typedef {{name: string, address: string, network: string, lastHandshakeSeconds: ?number, expires: ?string}} Device
  * @typedef {{id: string, path: string, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
  * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
  * @typedef {{good: boolean, verdict: string, steps: Step[], findings?: Finding[]}} Explanation
- * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], matrix: Row[], why: Explanation}} Routes
+ * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], devices: Device[], matrix: Row[], why: Explanation}} Routes
  */
 
 const POLL_MILLIS = 3000;

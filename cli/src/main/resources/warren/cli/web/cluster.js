@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** @import {Container, Finding, LocalNode, Member, Row} from './api.js' */
+/** @import {Container, Device, Finding, LocalNode, Member, Row} from './api.js' */
 
 const { compare } = new Intl.Collator('en', { numeric: true });
 
@@ -11,6 +11,8 @@ export class Cluster {
   peers = [];
   /** @type {Container[]} */
   containers = [];
+  /** @type {Device[]} */
+  devices = [];
   /** @type {?Finding[]} */
   findings = null;
   /** @type {Map<string, Row>} */
@@ -28,7 +30,7 @@ export class Cluster {
   }
 
   /**
-   * The containers and nodes that match any word. A container's node matches with it.
+   * The containers, devices and nodes that match any word. A container's node matches with it.
    * @param {string} query
    */
   search(query) {
@@ -39,6 +41,6 @@ export class Cluster {
     const hosts = new Set(containers.map((it) => it.nodeId));
     const nodes = this.members()
       .filter((it) => hosts.has(it.id) || matches(it.name, it.state, it.endpoint, it.version, ...it.blocks));
-    return { nodes, containers };
+    return { nodes, containers, devices: this.devices.filter((it) => matches(it.name, it.network, it.address)) };
   }
 }

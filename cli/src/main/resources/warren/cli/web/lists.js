@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tables of nodes and containers.
-/** @import {Container, Identity, Member} from './api.js' */
+// The tables of nodes, containers and devices.
+/** @import {Container, Device, Identity, Member} from './api.js' */
 /** @import {Pager} from './pager.js' */
 import { byId, element, update } from './dom.js';
 import { pathAttributes } from './why.js';
@@ -43,4 +43,20 @@ export function renderNodes(nodes, pager, local) {
 export function renderContainers(containers, pager) {
   renderTable(pager, ['Name', 'Node', 'Network', 'Address', 'State'], pager.slice(containers)
     .map((it) => [element('strong', {}, it.name || '–'), it.node, it.network, it.address, badge(it.state)]));
+}
+
+/**
+ * @param {Device[]} devices
+ * @param {Pager} pager
+ */
+export function renderDevices(devices, pager) {
+  renderTable(pager, ['Name', 'Network', 'Address', 'Last handshake', 'Expires'], pager.slice(devices)
+    .map((it) => [element('strong', {}, it.name), it.network, it.address, age(it.lastHandshakeSeconds), it.expires ?? 'never']));
+}
+
+/** @param {?number} seconds */
+function age(seconds) {
+  if (seconds === null) return 'never';
+  if (seconds < 120) return `${seconds} s ago`;
+  return seconds < 7200 ? `${Math.floor(seconds / 60)} min ago` : `${Math.floor(seconds / 3600)} h ago`;
 }

@@ -3,7 +3,7 @@
 import { get, messageOf, poll } from './api.js';
 import { Cluster } from './cluster.js';
 import { byId, prose, update } from './dom.js';
-import { renderContainers, renderNodes } from './lists.js';
+import { renderContainers, renderDevices, renderNodes } from './lists.js';
 import { renderMatrix } from './matrix.js';
 import { Pager } from './pager.js';
 import { renderProblems } from './problems.js';
@@ -16,6 +16,7 @@ const pagers = {
   columns: new Pager('columns', 12),
   nodes: new Pager('nodes', 25),
   containers: new Pager('containers', 25),
+  devices: new Pager('devices', 25),
 };
 /** @type {Map<unknown, string>} */
 const errors = new Map();
@@ -34,13 +35,15 @@ function render() {
   update(byId('summary'), [
     `${alive} of ${count(members.length, 'node')} alive · ${count(cluster.containers.length, 'container')} · seen from ${cluster.local.name}`,
   ]);
-  const { nodes, containers } = cluster.search(search.value);
+  const { nodes, containers, devices } = cluster.search(search.value);
   const rows = pagers.rows.slice(nodes);
   const columns = pagers.columns.slice(nodes.length === 1 ? members : nodes);
   renderProblems(cluster, members);
   renderMatrix(rows, columns, cluster.rows, [pagers.rows.controls(), pagers.columns.controls()]);
   renderNodes(nodes, pagers.nodes, cluster.local);
   renderContainers(containers, pagers.containers);
+  byId('gateway').hidden = !cluster.devices.length;
+  renderDevices(devices, pagers.devices);
 
   const previous = matrixQuery;
   matrixQuery = [...rows.map(({ id }) => ['row', id]), ...columns.map(({ id }) => ['column', id])];
@@ -71,6 +74,10 @@ watch(async () => {
 });
 watch(async () => {
   cluster.containers = await get('containers');
+});
+watch(async () => {
+  // The problems above explain a failure, and an agent from before an upgrade has no devices.
+  cluster.devices = await get('devices').catch(() => []);
 });
 const refreshMatrix = watch(async () => {
   const rows = matrixQuery.length ? await get('matrix', matrixQuery) : [];

@@ -2,9 +2,10 @@
 <!-- SPDX-License-Identifier: Apache-2.0 -->
 <service>
   <short>Warren</short>
-  <description>Warren overlay network: WireGuard, relay and joining on the default ports, and gossip and diagnostics, which listen only inside the tunnel.</description>
+  <description>Warren overlay network: WireGuard, relay, devices and joining on the default ports, and gossip and diagnostics, which listen only inside the tunnel.</description>
   <port protocol="udp" port="51820"/>
   <port protocol="tcp" port="51821"/>
   <port protocol="udp" port="51822"/>
+  <port protocol="udp" port="51823"/>
   <port protocol="udp" port="821-822"/>
 </service>

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+
+/// Checks the devices of this node. Changes nothing. Thread-safe; blocks for up to half a second.
+///
+/// @param observe brings the sessions up to date
+/// @param port the UDP port for devices
+public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe, int port) {
+    /// Leaves time to respond to the member that asks.
+    private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
+
+    /// @param isTarget whether it has to accept packets, and not only replies
+    SideChecks.DeviceState state(Device device, boolean isTarget) throws IOException {
+        observe.run();
+        DeviceSessions.Session session = sessions.of(device);
+        String title = "device " + device.name() + " (" + device.address() + ")";
+        Long age = session.ageSeconds(host.instant());
+        String connected = title + " is connected; its last handshake was " + age + " s ago";
+        Finding problem = null;
+        if (!session.isConnected(host.instant())) {
+            problem =
+                    ProblemCode.DEVICE_UNREACHABLE.of(
+                            title
+                                    + (age == null
+                                            ? " has not connected"
+                                            : " has not connected for " + age / 60 + " min"),
+                            "turn on its tunnel, and check that UDP "
+                                    + port
+                                    + " at the `Endpoint` in its file reaches its gateway");
+        } else if (isTarget && !host.isAnswering(device.address(), PING_TIMEOUT)) {
+            problem =
+                    ProblemCode.DEVICE_UNREACHABLE.of(
+                            title + " had a handshake " + age + " s ago, but does not answer pings",
+                            "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets");
+        }
+        return new SideChecks.DeviceState(connected, problem);
+    }
+
+    /// Only a handshake proves that the port is reachable.
+    CheckResult port(List<Device> devices) {
+        long connected =
+                devices.stream().filter(it -> sessions.of(it).isConnected(host.instant())).count();
+        String count = connected + " of " + devices.size() + " devices connected";
+        return connected > 0
+                ? CheckResult.passed("UDP " + port, count)
+                : CheckResult.inconclusive(
+                        "UDP " + port,
+                        count + "; this port must be open to them in any upstream firewall");
+    }
+}

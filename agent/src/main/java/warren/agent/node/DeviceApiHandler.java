@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.api.DeviceApi;
+import warren.agent.config.AgentConfig;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
+import warren.agent.device.Devices;
+import warren.agent.device.WgQuickFile;
+import warren.agent.host.Host;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.Rejoiner;
+import warren.agent.names.Names;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
+import warren.agent.reconcile.Attachments;
+import warren.agent.reconcile.GatewayStep;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.store.SettingsFile;
+import warren.cluster.node.ContainerNetwork;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.control.DeviceStatus;
+import warren.control.Finding;
+import warren.control.NewDevice;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PresharedKey;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.tunnel.relay.RelayOptions;
+import warren.wireguard.X25519;
+
+/// Implements `warren device`. Thread-safe. Changes are serialized, so that a check still holds
+/// when its device is saved.
+record DeviceApiHandler(
+        Host host,
+        AgentConfig config,
+        LiveMap map,
+        GossipLoop gossip,
+        Rejoiner rejoiner,
+        SettingsFile settings,
+        Names names,
+        Attachments attachments,
+        Reconciler reconciler,
+        GatewayStep gateway,
+        Devices devices,
+        DeviceSessions sessions)
+        implements DeviceApi {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// For the first sync after a start, which brings other nodes' networks and names.
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /// The process that served the last device may still be exiting.
+    private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    @Override
+    public synchronized NewDevice add(DeviceRequest request) throws IOException {
+        rejoiner.requireMember();
+        String name = DeviceRequests.name(request);
+        Duration ttl = DeviceRequests.ttl(request);
+        GatewayEndpoint endpoint =
+                GatewayEndpoint.of(
+                        request.endpoint(),
+                        map.get(),
+                        !settings.current().endpoints().isEmpty(),
+                        port());
+        PrivateKey generated = new PrivateKey(Devices.randomKey(host.random()));
+        try {
+            String given = request.publicKey();
+            PublicKey key =
+                    given == null
+                            ? new X25519().publicKey(generated)
+                            : DeviceRequests.publicKey(given);
+            host.await(gossip.names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+            ContainerNetwork network =
+                    DeviceRequests.network(
+                            request.network(),
+                            map.get().cluster().network(),
+                            gossip.networks().table());
+            requireRoom(name, key, network);
+
+            Device device = admit(name, key, network, ttl);
+            var file =
+                    new WgQuickFile(
+                            device,
+                            given == null ? generated : null,
+                            network.prefix(),
+                            request.noDns() ? null : Names.DOMAIN,
+                            reconciler.call(() -> new X25519().publicKey(devices.key())),
+                            endpoint.address());
+            return new NewDevice(status(device), file.text(), endpoint.warnings());
+        } finally {
+            generated.destroy();
+        }
+    }
+
+    private int port() {
+        return config.services().devicePort();
+    }
+
+    private void requireRoom(String name, PublicKey key, ContainerNetwork network)
+            throws IOException {
+        reconciler.run(() -> devices.requireAddable(name, key));
+        if (names.isTaken(name, network)) { // DNS would return both addresses
+            throw Refusal.of(
+                    "a container, node or device on this network is already named " + name,
+                    "choose another name");
+        }
+        boolean reserved =
+                List.of(config.tunnelPort(), RelayOptions.PORT, VxlanDevice.PORT).contains(port());
+        if (reserved
+                || (map.get().local().devices().isEmpty()
+                        && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS))) {
+            throw Refusal.of(
+                    "UDP " + port() + " is in use",
+                    "free it, or set `device-port` in "
+                            + AgentConfig.FILE
+                            + " and restart the agent");
+        }
+    }
+
+    private boolean isPortFree() {
+        try {
+            host.refuseTakenTunnelPort(port());
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Leaves nothing behind unless the device can connect.
+    private Device admit(
+            String name, PublicKey key, ContainerNetwork network, @Nullable Duration ttl)
+            throws IOException {
+        String allocation = Device.allocation(name);
+        IpAddress address = attachments.reserve(allocation, network.wish(null));
+        Device device =
+                new Device(
+                        name,
+                        key,
+                        new PresharedKey(Devices.randomKey(host.random())),
+                        address,
+                        names.title(network),
+                        ttl == null ? null : DeviceRequests.expiry(host.instant(), ttl));
+        try {
+            reconciler.run(() -> devices.add(device));
+        } catch (IOException e) {
+            attachments.release(allocation);
+            throw e;
+        }
+        reconciler.passNow();
+        Finding problem =
+                Stream.concat(
+                                Stream.ofNullable(gateway.tunnelProblem()),
+                                reconciler.problems().stream()
+                                        .filter(DeviceApiHandler::blocksDevices))
+                        .findFirst()
+                        .orElse(null);
+        if (problem != null) {
+            Device _ = reconciler.changeDevices(() -> devices.remove(name));
+            throw Refusal.of("cannot add the device: " + problem.cause(), problem.remedy());
+        }
+        return device;
+    }
+
+    private static boolean blocksDevices(Finding problem) {
+        return ProblemCode.impact(problem) == ProblemCode.Impact.TUNNEL
+                || ProblemCode.RULESET_OUTDATED.matches(problem);
+    }
+
+    @Override
+    public List<DeviceStatus> list() throws IOException {
+        List<Device> all = map.get().local().devices();
+        Finding problem = gateway.fileProblem();
+        if (all.isEmpty() && problem != null) {
+            throw Refusal.of(problem.cause(), problem.remedy());
+        }
+        if (!all.isEmpty()) {
+            reconciler.observeDevices();
+        }
+        return all.stream().map(this::status).toList();
+    }
+
+    @Override
+    public synchronized DeviceStatus remove(DeviceRef request) throws IOException {
+        DeviceStatus removed =
+                reconciler.changeDevices(() -> status(devices.remove(request.name())));
+        Finding problem = gateway.fileProblem();
+        if (problem != null) {
+            throw new IOException(problem.line());
+        }
+        return removed;
+    }
+
+    private DeviceStatus status(Device device) {
+        DeviceSessions.Session session = sessions.of(device);
+        Endpoint endpoint = session.endpoint();
+        return new DeviceStatus(
+                device.name(),
+                device.address().toString(),
+                device.network(),
+                device.publicKey().toBase64(),
+                endpoint == null ? null : endpoint.withoutSource().toString(),
+                session.ageSeconds(host.instant()),
+                session.rxBytes(),
+                session.txBytes(),
+                Objects.toString(device.expires(), null));
+    }
+}

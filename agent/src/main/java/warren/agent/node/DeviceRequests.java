@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
+import warren.agent.names.Names;
+import warren.agent.problem.Refusal;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.DeviceRequest;
+import warren.control.Durations;
+import warren.control.RefusedException;
+import warren.control.text.UserText;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// Checks the fields of a request for a new device. Errors never repeat a key, which may be a
+/// private one.
+final class DeviceRequests {
+    private DeviceRequests() {}
+
+    static String name(DeviceRequest request) throws RefusedException {
+        if (!Device.isName(request.name())) {
+            throw Refusal.of(
+                    "the device name is invalid",
+                    "use up to 63 letters and digits, with dashes between them");
+        }
+        return request.name();
+    }
+
+    static PublicKey publicKey(String text) throws RefusedException {
+        String hint = "give the device's public key, as `wg pubkey` prints it";
+        PublicKey key;
+        try {
+            key = PublicKey.ofBase64(UserText.value(text));
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of("the public key is malformed: " + e.getMessage(), hint);
+        }
+        byte[] bytes = key.toBytes();
+        // No key has the top bit set, and a point of small order fails every handshake.
+        if (bytes[X25519.LENGTH - 1] < 0
+                || !new X25519().agree(bytes, bytes, new byte[X25519.LENGTH])) {
+            throw Refusal.of("that is not a WireGuard public key", hint);
+        }
+        return key;
+    }
+
+    static @Nullable Duration ttl(DeviceRequest request) throws RefusedException {
+        Long seconds = request.ttlSeconds();
+        if (seconds != null && (seconds < 1 || seconds > Durations.MAX.toSeconds())) {
+            throw Refusal.of(
+                    "the time to live must be from 1s to " + Durations.MAX.toDays() + "d", null);
+        }
+        return seconds == null ? null : Duration.ofSeconds(seconds);
+    }
+
+    /// Rounded up to a whole second.
+    static Instant expiry(Instant now, Duration ttl) {
+        return now.plus(ttl).plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /// @param text a network's name or subnet; null for the default network
+    static ContainerNetwork network(
+            @Nullable String text, OverlayNetwork overlay, NetworkTable table)
+            throws RefusedException {
+        if (text == null || text.equals(Names.COMMON_NETWORK) || text.equals(overlay.toString())) {
+            return overlay.common();
+        }
+        if (table.get(text) instanceof NetworkEntry.Definition named) {
+            if (table.conflict(named) != null) {
+                throw Refusal.of(
+                        "network " + text + " is disabled, because another has its subnet",
+                        "see `warren network list`");
+            }
+            return new ContainerNetwork(overlay, named.subnet());
+        }
+        int number = overlay.isolatedNumber(text);
+        if (number == 0) {
+            throw Refusal.of(
+                    "there is no network named " + text,
+                    "give a name from `warren network list`, or an isolated subnet");
+        }
+        return new ContainerNetwork(overlay, number);
+    }
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
+import warren.agent.device.Devices;
+import warren.agent.host.Host;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.LocalState;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.agent.tunnel.Tunnel;
+import warren.control.Finding;
+import warren.linux.route.Link;
+import warren.net.DeviceConfig;
+import warren.net.DeviceState;
+import warren.net.IpPrefix;
+import warren.net.PeerConfig;
+import warren.net.PeerState;
+import warren.net.PublicKey;
+
+/// Keeps the map's devices current, and runs their WireGuard interface while there are any. Its
+/// failures affect only devices, so they do not fail a pass. Confined to the reconcile loop, except
+/// for [#problems].
+public final class GatewayStep {
+    private static final Logger LOG = System.getLogger(GatewayStep.class.getName());
+
+    private final Host host;
+    private final Kernel kernel;
+    private final LiveMap map;
+    private final Devices devices;
+    private final DeviceSessions sessions;
+    private final int port;
+    private final Tunnel tunnel;
+
+    private volatile @Nullable Finding fileProblem;
+    private volatile @Nullable Finding tunnelProblem;
+
+    public GatewayStep(
+            Host host,
+            Kernel kernel,
+            LiveMap map,
+            Devices devices,
+            DeviceSessions sessions,
+            int port) {
+        this.host = host;
+        this.kernel = kernel;
+        this.map = map;
+        this.devices = devices;
+        this.sessions = sessions;
+        this.port = port;
+        this.tunnel = host.tunnel().forDevices();
+        publish(); // a request may load the ruleset before the first pass
+    }
+
+    /// Puts the devices that have not expired into the map.
+    void publish() {
+        try {
+            devices.refresh(host.instant());
+            fileProblem = null;
+        } catch (IOException e) {
+            fileProblem = describe(e);
+        }
+        map.update(local -> local.withDevices(devices.all()));
+    }
+
+    /// Whether a full pass is needed at once.
+    boolean isDue() {
+        return tunnel.isReplacing() || devices.anyHasExpired(host.instant());
+    }
+
+    /// Whether a later pass has to try again.
+    boolean isWaiting() {
+        return fileProblem != null || tunnelProblem != null;
+    }
+
+    /// Call it after the ruleset is loaded, and before routes are set.
+    void apply(Snapshot snapshot) {
+        try {
+            if (map.get().local().devices().isEmpty()) {
+                stop(snapshot.link(NodeNetwork.DEVICE_LINK));
+            } else {
+                TunnelLink link = new TunnelLink(tunnel, kernel);
+                link.prepare(snapshot, devices.key());
+                Link _ = link.mark(snapshot, tunnel.ensure());
+                configure();
+            }
+            tunnelProblem = null;
+        } catch (IOException e) {
+            tunnelProblem = describe(e);
+        }
+    }
+
+    private void stop(@Nullable Link link) throws IOException {
+        sessions.update(List.of());
+        if (tunnel.isStarting() || (link != null && Snapshot.isOurs(link))) {
+            tunnel.remove();
+            Link left = kernel.link(NodeNetwork.DEVICE_LINK); // a process takes a moment to exit
+            if (left != null && Snapshot.isOurs(left)) {
+                kernel.apply(new Change.DeleteLink(left.index()));
+            }
+        }
+    }
+
+    private void configure() throws IOException {
+        DeviceState state = tunnel.state();
+        try {
+            sessions.update(state.peers());
+            DeviceConfig change =
+                    DeviceConfig.unchanged()
+                            .withListenPort(port)
+                            .withPeers(changes(map.get().local().admittedDevices(), state.peers()));
+            DeviceWriter.apply(
+                    tunnel,
+                    Objects.equals(devices.key(), state.privateKey())
+                            ? change
+                            : change.withPrivateKey(devices.key()));
+        } finally {
+            state.destroy();
+        }
+    }
+
+    /// A device's endpoint is learnt from its packets, and it sends the keepalives.
+    private static List<PeerConfig> changes(List<Device> wanted, List<PeerState> actual) {
+        Map<PublicKey, PeerState> unwanted = new HashMap<>();
+        actual.forEach(peer -> unwanted.put(peer.publicKey(), peer));
+        List<PeerConfig> changes = new ArrayList<>();
+        for (Device device : wanted) {
+            PeerState peer = unwanted.remove(device.publicKey());
+            List<IpPrefix> allowed = List.of(IpPrefix.of(device.address()));
+            if (peer == null
+                    || !peer.allowedIps().equals(allowed)
+                    || !peer.presharedKey().equals(device.presharedKey())
+                    || peer.persistentKeepalive() != 0) {
+                changes.add(
+                        PeerConfig.of(device.publicKey())
+                                .withPresharedKey(device.presharedKey())
+                                .withAllowedIps(allowed)
+                                .withPersistentKeepalive(0));
+            }
+        }
+        unwanted.keySet().forEach(key -> changes.add(PeerConfig.removal(key)));
+        return changes;
+    }
+
+    /// Reads the devices' handshakes and traffic.
+    void observe() {
+        if (map.get().local().devices().isEmpty()) {
+            return;
+        }
+        try {
+            DeviceState state = tunnel.state();
+            sessions.update(state.peers());
+            state.destroy();
+        } catch (IOException e) { // the next pass repairs or reports it
+            LOG.log(Level.DEBUG, "cannot read the devices reason={0}", e.getMessage());
+        }
+    }
+
+    private static Finding describe(IOException e) {
+        Finding cause =
+                ProblemException.finding(e, ProblemCode.DEVICES_FAILED, "the agent retries");
+        return ProblemCode.DEVICES_FAILED.of(cause.cause(), cause.remedy());
+    }
+
+    /// Why the interface does not match the devices; null if it does.
+    public @Nullable Finding tunnelProblem() {
+        return tunnelProblem;
+    }
+
+    /// Why the file does not match the devices; null if it does.
+    public @Nullable Finding fileProblem() {
+        return fileProblem;
+    }
+
+    public List<Finding> problems() {
+        List<Finding> found = new ArrayList<>();
+        Stream.of(fileProblem, tunnelProblem, tunnel.replacementProblem())
+                .flatMap(Stream::ofNullable)
+                .forEach(found::add);
+        LocalState local = map.get().local();
+        for (Device device : local.devices()) {
+            if (!local.isAdmitted(device)) {
+                found.add(
+                        ProblemCode.ADDRESS_CONFLICT.of(
+                                "device %s is disconnected, because its address %s is also used elsewhere"
+                                        .formatted(device.name(), device.address()),
+                                "remove it, add it again and import the new file"));
+            }
+        }
+        return found;
+    }
+}

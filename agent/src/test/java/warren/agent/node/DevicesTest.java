@@ -1,0 +1,406 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import warren.agent.api.DeviceApi;
+import warren.agent.device.Devices;
+import warren.agent.dns.DnsQuery;
+import warren.agent.host.MemoryDns;
+import warren.agent.names.Dns;
+import warren.agent.node.Agents.Agent;
+import warren.agent.tunnel.FakeTunnel;
+import warren.cluster.node.FastCurves;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.control.DeviceStatus;
+import warren.control.EndpointRequest;
+import warren.control.InitRequest;
+import warren.control.LeaveRequest;
+import warren.control.NetworkRequest;
+import warren.control.NewDevice;
+import warren.control.RefusedException;
+import warren.net.IpAddress;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// Devices on `gateway`, which has no container, with whole agents in memory.
+@ExtendWith(FastCurves.class)
+class DevicesTest {
+    private static final String KEY = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=";
+
+    @AutoClose private Agents agents;
+    private Agent gateway;
+    private Agent db;
+
+    @BeforeEach
+    void cluster(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        db = agents.init("other");
+        gateway = agents.join("gateway", db);
+        db.attach();
+        agents.pass(Duration.ofSeconds(10));
+    }
+
+    private DeviceApi api() throws IOException {
+        return gateway.daemon().node().devices();
+    }
+
+    private static DeviceRequest named(String name) {
+        return new DeviceRequest(name, null, null, null, false, null);
+    }
+
+    private FakeTunnel tunnel() {
+        return gateway.host().tunnel().forDevices();
+    }
+
+    private static String field(NewDevice device, String name) {
+        return device.configuration()
+                .lines()
+                .filter(it -> it.startsWith(name + " = "))
+                .map(it -> it.substring(name.length() + 3))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<String> names() throws IOException {
+        return api().list().stream().map(DeviceStatus::name).toList();
+    }
+
+    private void restart() throws IOException {
+        gateway.restart();
+        agents.pass(Duration.ofSeconds(1));
+    }
+
+    private String problems() {
+        return gateway.daemon().status().problems().toString();
+    }
+
+    @Test
+    void theFileMatchesTheGatewayWhichKeepsNoPrivateKey() throws IOException {
+        NewDevice added = api().add(named("Laptop"));
+        PublicKey key = new X25519().publicKey(PrivateKey.ofBase64(field(added, "PrivateKey")));
+
+        assertEquals(
+                """
+                [Interface]
+                PrivateKey = KEY
+                Address = %s/32
+                DNS = 10.100.0.0, warren.internal
+                MTU = 1280
+
+                [Peer]
+                PublicKey = KEY
+                PresharedKey = KEY
+                AllowedIPs = 10.100.0.0/16
+                Endpoint = %s:51823
+                PersistentKeepalive = 25
+                """
+                        .formatted(added.device().address(), gateway.host().address()),
+                added.configuration().replaceAll("\\S{43}=", "KEY"));
+        assertEquals(key, tunnel().route(IpAddress.parse(added.device().address())));
+        assertEquals(field(added, "PublicKey"), tunnel().publicKey().toBase64());
+        assertEquals(
+                field(added, "PresharedKey"),
+                tunnel().state().peers().getFirst().presharedKey().toBase64());
+        assertFalse(
+                Files.readString(gateway.file("devices.json"))
+                        .contains(field(added, "PrivateKey")));
+
+        agents.pass(Duration.ofSeconds(5));
+        assertTrue(db.resolve("laptop").contains(added.device().address()), db.resolve("laptop"));
+        assertEquals("[]", problems());
+    }
+
+    @Test
+    void optionsChangeTheFile() throws IOException {
+        NewDevice added =
+                api().add(
+                                new DeviceRequest(
+                                        "router",
+                                        "10.100.200.0/24",
+                                        KEY,
+                                        "2001:db8::7",
+                                        true,
+                                        null));
+
+        assertNull(field(added, "PrivateKey"));
+        assertNull(field(added, "DNS"));
+        assertEquals("10.100.200.0/24", field(added, "AllowedIPs"));
+        assertEquals("[2001:db8::7]:51823", field(added, "Endpoint"));
+        assertEquals(KEY, added.device().publicKey());
+        assertTrue(added.device().address().startsWith("10.100.200."));
+        assertEquals(List.of(), added.warnings());
+    }
+
+    @Test
+    void aPublicEndpointIsPreferredAndAPrivateOneGetsAWarning() throws IOException {
+        gateway.daemon().node().endpoints(new EndpointRequest(List.of("192.168.1.5:4000")));
+        NewDevice inside = api().add(named("one"));
+        gateway.daemon()
+                .node()
+                .endpoints(
+                        new EndpointRequest(List.of("192.168.1.5", "2001:db8::7", "203.0.113.7")));
+        NewDevice outside = api().add(named("two"));
+
+        assertEquals("192.168.1.5:51823", field(inside, "Endpoint"));
+        assertTrue(inside.warnings().toString().contains("192.168.1.5 is a private address"));
+        assertEquals("203.0.113.7:51823", field(outside, "Endpoint"));
+        assertEquals(List.of(), outside.warnings());
+    }
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                Arguments.of(named("FIRST"), "already has a device named first"),
+                Arguments.of(named("other"), "already named other"),
+                Arguments.of(named("gateway"), "already named gateway"),
+                Arguments.of(named(""), "name is invalid"),
+                Arguments.of(named("a.b"), "name is invalid"),
+                Arguments.of(named("a\n"), "name is invalid"),
+                Arguments.of(named("a".repeat(64)), "name is invalid"),
+                Arguments.of(
+                        new DeviceRequest("x", null, KEY, null, false, null),
+                        "first already has this public key"),
+                Arguments.of(
+                        new DeviceRequest("x", null, KEY.substring(1), null, false, null),
+                        "malformed"),
+                Arguments.of(
+                        new DeviceRequest("x", null, "A".repeat(43) + "=", null, false, null),
+                        "not a WireGuard public key"),
+                Arguments.of(
+                        new DeviceRequest("x", "nowhere", null, null, false, null),
+                        "no network named nowhere"),
+                Arguments.of(
+                        new DeviceRequest("x", "10.100.1.0/24", null, null, false, null),
+                        "no network named"),
+                Arguments.of(
+                        new DeviceRequest("x", null, null, "a\nPostUp = b", false, null),
+                        "not an endpoint"),
+                Arguments.of(
+                        new DeviceRequest("x", null, null, "a_b.example", false, null),
+                        "do not accept the host name"),
+                Arguments.of(
+                        new DeviceRequest("x", null, null, "10.100.0.1", false, null),
+                        "inside the overlay"),
+                Arguments.of(new DeviceRequest("x", null, null, null, false, 0L), "time to live"),
+                Arguments.of(
+                        new DeviceRequest("x", null, null, null, false, Long.MAX_VALUE),
+                        "time to live"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakes")
+    void mistakesChangeNothing(DeviceRequest request, String words) throws IOException {
+        api().add(new DeviceRequest("first", null, KEY, null, false, null));
+
+        assertRefusedWithoutChange(words, () -> api().add(request));
+    }
+
+    private void assertRefusedWithoutChange(String words, Executable action) throws IOException {
+        String before = everything();
+        String message = assertThrows(RefusedException.class, action).getMessage();
+        assertTrue(message.contains(words), message);
+        assertEquals(before, everything());
+    }
+
+    /// The tunnel keeps forwarding, as after its last container.
+    private String everything() throws IOException {
+        Path file = gateway.file("devices.json");
+        return gateway.rawText().replaceAll("sysctl .* wg0 = 1\n", "")
+                + tunnel().render()
+                + gateway.daemon().node().addresses()
+                + (Files.exists(file) ? Files.readString(file) : "");
+    }
+
+    @Test
+    void nothingRemainsIfTheInterfaceCannotStart() throws IOException {
+        tunnel().setBroken(true);
+
+        assertRefusedWithoutChange("no /dev/net/tun", () -> api().add(named("laptop")));
+        assertEquals("[]", problems());
+    }
+
+    @Test
+    void warrensOwnPortsAreRefused() throws IOException {
+        gateway.configure("device-port = 51822\n");
+
+        assertTrue(
+                assertThrows(RefusedException.class, () -> api().add(named("laptop")))
+                        .getMessage()
+                        .contains("UDP 51822 is in use"));
+    }
+
+    @Test
+    void removingTheLastDeviceLeavesNothing() throws IOException {
+        String before = everything();
+        api().add(named("laptop"));
+        assertRefusedWithoutChange(
+                "no device with that name", () -> api().remove(new DeviceRef("phone")));
+        assertRefusedWithoutChange(
+                "gateway of 1 device", () -> gateway.daemon().leave(new LeaveRequest(false)));
+
+        api().remove(new DeviceRef("LAPTOP"));
+
+        assertEquals(before, everything());
+    }
+
+    @Test
+    void keysAndAddressesSurviveRotationsARebootAndALostAddressFile() throws IOException {
+        NewDevice added = api().add(named("laptop"));
+        String peers = tunnel().render();
+        gateway.daemon().node().rotateKey();
+        gateway.daemon().node().rotate();
+        agents.pass(Duration.ofSeconds(30));
+
+        gateway.powerOff();
+        tunnel().remove();
+        Files.delete(gateway.file("addresses"));
+        restart();
+
+        assertEquals(field(added, "PublicKey"), tunnel().publicKey().toBase64());
+        assertEquals(peers, tunnel().render());
+        assertNotEquals(added.device().address(), api().add(named("phone")).device().address());
+    }
+
+    @Test
+    void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
+        api().add(new DeviceRequest("short", null, null, null, false, 60L));
+        api().add(new DeviceRequest("long", null, null, null, false, 600L));
+        agents.pass(Duration.ofSeconds(58));
+        assertEquals(List.of("long", "short"), names());
+        agents.pass(Duration.ofSeconds(4));
+        assertEquals(List.of("long"), names());
+        assertEquals(1, tunnel().state().peers().size());
+
+        gateway.daemon().close();
+        agents.pass(Duration.ofSeconds(600));
+        restart();
+
+        assertEquals(List.of(), names());
+        assertFalse(gateway.rawText().contains("wrdev"));
+    }
+
+    @Test
+    void aDamagedFileDisconnectsDevicesAndIsKept() throws IOException {
+        NewDevice added = api().add(named("laptop"));
+        gateway.daemon().close();
+        String backup = Files.readString(gateway.file("devices.json"));
+        Files.writeString(gateway.file("devices.json"), "{}");
+        restart();
+
+        assertTrue(problems().contains("devices.json is damaged"), problems());
+        assertFalse(gateway.rawText().contains("wrdev"));
+        assertThrows(IOException.class, () -> api().add(named("phone")));
+        assertEquals("{}", Files.readString(gateway.file("devices.json")));
+
+        Files.writeString(gateway.file("devices.json"), backup);
+        agents.pass(Duration.ofSeconds(6));
+        assertEquals(field(added, "PublicKey"), tunnel().publicKey().toBase64());
+        assertEquals(List.of("laptop"), names());
+    }
+
+    /// An older release's `leave` keeps the file.
+    @Test
+    void theDevicesOfAnEarlierNodeAreIgnored() throws IOException {
+        api().add(named("laptop"));
+        String left = Files.readString(gateway.file("devices.json"));
+        gateway.daemon().leave(new LeaveRequest(true));
+        assertFalse(Files.exists(gateway.file("devices.json")));
+        assertFalse(gateway.rawText().contains("wrdev"));
+
+        Files.writeString(gateway.file("devices.json"), left);
+        gateway.daemon().init(new InitRequest("again", null, List.of()));
+
+        assertEquals(List.of(), names());
+    }
+
+    @Test
+    void removalDisconnectsEvenIfItCannotBeSaved() throws IOException {
+        api().add(named("laptop"));
+        api().add(named("phone"));
+        Path obstacle = Files.createDirectories(gateway.file("devices.json.new/full"));
+
+        String message =
+                assertThrows(IOException.class, () -> api().remove(new DeviceRef("phone")))
+                        .getMessage();
+        assertTrue(message.contains("would return after a restart"), message);
+        assertEquals(1, tunnel().state().peers().size());
+
+        Files.delete(obstacle);
+        agents.pass(Duration.ofSeconds(6));
+        assertFalse(Files.readString(gateway.file("devices.json")).contains("phone"));
+    }
+
+    @Test
+    void aDeviceResolvesOnlyItsNetworkAndOnlyToIpv4() throws IOException {
+        gateway.daemon().node().networks().create(new NetworkRequest("back", null, false));
+        NewDevice laptop = api().add(named("laptop"));
+        NewDevice guest = api().add(new DeviceRequest("guest", "back", null, null, false, null));
+
+        assertTrue(
+                resolve(laptop, "other.warren.internal", "A").contains(db.container().toString()));
+        assertEquals(
+                resolve(laptop, "other.warren.internal", "MX"),
+                resolve(laptop, "other.warren.internal", "AAAA"));
+        assertTrue(resolve(guest, "guest.back", "A").contains(guest.device().address()));
+        String unknown = resolve(guest, "nothing.warren.internal", "A");
+        assertEquals(unknown, resolve(guest, "other.warren.internal", "A"));
+        assertEquals(unknown, resolve(laptop, "guest.warren.internal", "A"));
+        assertThrows(
+                RefusedException.class,
+                () ->
+                        gateway.daemon()
+                                .node()
+                                .networks()
+                                .remove(new NetworkRequest("back", null, false)));
+    }
+
+    private String resolve(NewDevice client, String name, String type) {
+        DnsQuery query = DnsQuery.parse(Dns.query(name, type), false);
+        return Dns.read(
+                gateway.host()
+                        .dns()
+                        .answer(
+                                query,
+                                List.of(IpAddress.parse(client.device().address())),
+                                MemoryDns::noUpstream)
+                        .join());
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeHoldsAThousandDevices() throws IOException {
+        NewDevice last = null;
+        for (int i = 0; i < Devices.MAX; i++) {
+            last = api().add(named("laptop-" + (1000 + i)));
+        }
+        agents.pass(Duration.ofSeconds(30));
+
+        assertRefusedWithoutChange("the most it can have", () -> api().add(named("more")));
+        assertEquals(Devices.MAX, tunnel().state().peers().size());
+        assertTrue(db.resolve(last.device().name()).contains(last.device().address()));
+        assertEquals("[]", problems());
+    }
+}

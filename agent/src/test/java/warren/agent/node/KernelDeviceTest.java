@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.lab.Lan;
+import warren.lab.Laptop;
+import warren.lab.Nat;
+import warren.lab.WarrenNode;
+
+/// A device and its gateway with the kernel's WireGuard. The gateway has no container.
+@Tag("kernel")
+class KernelDeviceTest {
+    @Test
+    void aLaptopBehindNatReachesAContainerByNameUntilItIsRemoved() {
+        try (Lan internet = new Lan();
+                Lan home = new Lan(1)) {
+            WarrenNode gateway = node(internet, "gateway", 1);
+            WarrenNode other = node(internet, "other", 2);
+            Laptop laptop = new Laptop(home.machine("laptop", 2));
+            Nat.PORT_RESTRICTED.between(home, internet, 11);
+            gateway.init();
+            other.join(gateway);
+            other.container("db", null);
+            gateway.ask(
+                    agent ->
+                            agent.addDevice(
+                                    new DeviceRequest("phone", null, null, null, false, null)));
+            laptop.up(
+                    gateway.ask(
+                                    agent ->
+                                            agent.addDevice(
+                                                    new DeviceRequest(
+                                                            "laptop", null, null, null, false,
+                                                            86_400L)))
+                            .configuration());
+
+            laptop.awaitPing("db.warren.internal");
+            assertTrue(laptop.machine().sh("ip -d link show warren").contains("wireguard"));
+            assertTrue(gateway.machine().sh("ip -d link show wrdev").contains("wireguard"));
+            assertTrue(gateway.ask(ControlClient::devices).getFirst().rxBytes() > 0);
+            String address = other.ask(ControlClient::status).containers().getFirst().address();
+
+            gateway.ask(agent -> agent.removeDevice(new DeviceRef("laptop")));
+            assertFalse(laptop.reaches(address));
+            gateway.ask(agent -> agent.removeDevice(new DeviceRef("phone")));
+            assertFalse(gateway.machine().succeeds("ip", "link", "show", "wrdev"));
+        }
+    }
+
+    private static WarrenNode node(Lan lan, String name, int host) {
+        WarrenNode node =
+                new WarrenNode(lan.machine(name, host), System.getProperty("warren.launcher"));
+        node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n");
+        return node;
+    }
+}

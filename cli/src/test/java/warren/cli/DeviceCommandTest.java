@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.ControlClient;
+import warren.control.DeviceRequest;
+import warren.control.DeviceStatus;
+import warren.control.NewDevice;
+
+final class DeviceCommandTest {
+    private static final DeviceStatus DEVICE =
+            new DeviceStatus(
+                    "laptop",
+                    "10.100.0.2",
+                    "warren",
+                    "key",
+                    null,
+                    7L,
+                    2048,
+                    1,
+                    "2030-01-02T03:04:05Z");
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    @AutoClose private FakeAgent agent;
+    private Path socket;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        socket = directory.resolve("agent.sock");
+        agent = new FakeAgent(socket);
+    }
+
+    @Test
+    void addPrintsOnlyTheFileOnStandardOutput() throws Exception {
+        NewDevice added = new NewDevice(DEVICE, "[Interface]\n", List.of("it is private"));
+        agent.answer("/v1/devices/add", 200, added.jsonText());
+
+        assertEquals(
+                "[Interface]\n",
+                run(
+                        Exit.DONE,
+                        "device add laptop --network back --public-key k --endpoint h:1 --no-dns --ttl 2m"));
+        assertTrue(
+                agent.requests()
+                        .getLast()
+                        .endsWith(
+                                new DeviceRequest("laptop", "back", "k", "h:1", true, 120L)
+                                        .jsonText()));
+        assertTrue(err.toString(UTF_8).endsWith("warning: it is private\n"));
+        assertEquals(added.jsonText() + "\n", run(Exit.DONE, "device add laptop --json"));
+        assertTrue(
+                agent.requests()
+                        .getLast()
+                        .endsWith(
+                                new DeviceRequest("laptop", null, null, null, false, null)
+                                        .jsonText()));
+    }
+
+    @Test
+    void lists() throws Exception {
+        agent.answer("/v1/devices", 200, "[" + DEVICE.jsonText() + "]");
+
+        assertEquals(
+                """
+                NAME    ADDRESS     NETWORK  HANDSHAKE  RECEIVED  SENT  EXPIRES
+                laptop  10.100.0.2  warren         7 s   2.0 KiB   1 B  2030-01-02T03:04:05Z
+                """,
+                run(Exit.DONE, "device list"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "device",
+                "device add",
+                "device remove",
+                "device show a",
+                "device list a",
+                "device remove a --ttl 1h",
+                "device add a --ttl 5"
+            })
+    void rejects(String line) {
+        run(Exit.USAGE, line);
+        assertEquals(List.of(), agent.requests());
+    }
+
+    private String run(int exit, String line) {
+        out.reset();
+        Console console =
+                new Console(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        () -> new ControlClient(socket));
+        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
+        return out.toString(UTF_8);
+    }
+}
