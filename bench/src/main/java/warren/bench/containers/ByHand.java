@@ -9,21 +9,6 @@ import warren.lab.Machine;
 
 /// Connects containers as an administrator would with `ip` and `wg`, with the MTU that Warren uses.
 final class ByHand {
-    private static final String CONTAINER =
-            """
-            sysctl -qw net.ipv4.ip_forward=1
-            ip netns add %1$s
-            ip link add port type veth peer name eth0 netns %1$s
-            ip link set port mtu 1420 up
-            ip addr add 169.254.1.1/32 dev port
-            ip route add %2$s dev port
-            ip -n %1$s link set lo up
-            ip -n %1$s addr add %2$s/32 dev eth0
-            ip -n %1$s link set eth0 mtu 1420 up
-            ip -n %1$s route add 169.254.1.1 dev eth0
-            ip -n %1$s route add default via 169.254.1.1
-            """;
-
     private static final String KERNEL = "ip link add wg0 type wireguard";
 
     private ByHand() {}
@@ -61,15 +46,7 @@ final class ByHand {
         Machine a = lan.machine("a", 1);
         Machine b = lan.machine("b", 2);
         Machine c = lan.machine("c", 3);
-        for (Machine machine : List.of(a, b, c)) {
-            String[] tunnel = {TwoHosts.LAUNCHER, "wireguard", "-f", "wg0"};
-            machine.start(machine.file("/run/tunnel.log"), tunnel)
-                    .await(
-                            "it listens",
-                            Duration.ofSeconds(30),
-                            () -> machine.succeeds("wg", "show", "wg0"));
-            makeTunnel(machine, "true");
-        }
+        Stream.of(a, b, c).forEach(ByHand::startUserspaceTunnel);
         c.sh("sysctl -qw net.ipv4.ip_forward=1");
         addPeer(a, c, 3, TwoHosts.CB);
         addPeer(b, c, 3, TwoHosts.CA);
@@ -78,10 +55,38 @@ final class ByHand {
         return withContainers(new TwoHosts("two hops", a, b, c, List.of(lan)));
     }
 
+    static void startUserspaceTunnel(Machine machine) {
+        String[] tunnel = {TwoHosts.LAUNCHER, "wireguard", "-f", "wg0"};
+        machine.start(machine.file("/run/tunnel.log"), tunnel)
+                .await(
+                        "it listens",
+                        Duration.ofSeconds(30),
+                        () -> machine.succeeds("wg", "show", "wg0"));
+        makeTunnel(machine, "true");
+    }
+
     private static TwoHosts withContainers(TwoHosts hosts) {
-        hosts.a().sh(CONTAINER.formatted("ca", TwoHosts.CA));
-        hosts.b().sh(CONTAINER.formatted("cb", TwoHosts.CB));
+        addContainer(hosts.a(), "ca", TwoHosts.CA);
+        addContainer(hosts.b(), "cb", TwoHosts.CB);
         return hosts;
+    }
+
+    static void addContainer(Machine machine, String name, String address) {
+        machine.sh(
+                """
+            sysctl -qw net.ipv4.ip_forward=1
+            ip netns add %1$s
+            ip link add port type veth peer name eth0 netns %1$s
+            ip link set port mtu 1420 up
+            ip addr add 169.254.1.1/32 dev port
+            ip route add %2$s dev port
+            ip -n %1$s link set lo up
+            ip -n %1$s addr add %2$s/32 dev eth0
+            ip -n %1$s link set eth0 mtu 1420 up
+            ip -n %1$s route add 169.254.1.1 dev eth0
+            ip -n %1$s route add default via 169.254.1.1
+            """
+                        .formatted(name, address));
     }
 
     private static void makeTunnel(Machine machine, String create) {
@@ -98,7 +103,7 @@ final class ByHand {
 
     /// @param host the other machine's number on the LAN
     /// @param container the address that is reached there
-    private static void addPeer(Machine machine, Machine other, int host, String container) {
+    static void addPeer(Machine machine, Machine other, int host, String container) {
         String key = other.sh("wg pubkey </run/key").strip();
         machine.sh(
                 """

@@ -15,7 +15,7 @@ import warren.bench.tunnel.Table;
 public final class ContainerBenchmark {
     private static final String USAGE =
             """
-            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --many] [--profile] [--turns N] [--rounds N] [--seconds N]
+            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --many | --device] [--profile] [--turns N] [--rounds N] [--seconds N]
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
             --kernel   kernel WireGuard, compared with a manual setup; needs --guest if this kernel lacks it
@@ -23,6 +23,7 @@ public final class ContainerBenchmark {
             --local    Docker containers on one node, compared with a Docker bridge
             --relay    a relayed path, compared with a direct one and with re-encrypting midway
             --many     VXLAN with 250 containers on each node and 1,000 peers
+            --device   a device, compared with a plain WireGuard peer of a host without a firewall
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
             --turns    how often to measure the speed of each setup, for 40 ms (default 100)
             --rounds   how often to measure its CPU time or profile (default 3)
@@ -42,7 +43,7 @@ public final class ContainerBenchmark {
         boolean profile = false;
         for (int i = 0; i < words.length; i++) {
             switch (words[i]) {
-                case "--kernel", "--docker", "--local", "--relay", "--many" -> {
+                case "--kernel", "--docker", "--local", "--relay", "--many", "--device" -> {
                     if (!what.isEmpty()) {
                         refuse(words[i] + " cannot be combined with " + what);
                     }
@@ -136,6 +137,8 @@ public final class ContainerBenchmark {
                             WithDocker::bridge,
                             WithDocker::bridge,
                             () -> WithDocker.warren(WithWarren.oneNode()));
+            case "--device" ->
+                    List.of(WithDevice::plainPeer, WithDevice::plainPeer, WithDevice::warren);
             case "--many" -> List.of(ByHand::vxlan, ByHand::vxlan, WithWarren::large);
             default ->
                     List.of(
