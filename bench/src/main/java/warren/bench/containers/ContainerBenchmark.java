@@ -23,7 +23,7 @@ public final class ContainerBenchmark {
             --local    Docker containers on one node, compared with a Docker bridge
             --relay    a relayed path, compared with a direct one and with re-encrypting midway
             --many     VXLAN with 250 containers on each node and 1,000 peers
-            --device   a device, compared with a plain WireGuard peer of a host without a firewall
+            --device   a device, compared with a plain WireGuard peer of such a gateway
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
             --turns    how often to measure the speed of each setup, for 40 ms (default 100)
             --rounds   how often to measure its CPU time or profile (default 3)
@@ -138,7 +138,11 @@ public final class ContainerBenchmark {
                             WithDocker::bridge,
                             () -> WithDocker.warren(WithWarren.oneNode()));
             case "--device" ->
-                    List.of(WithDevice::plainPeer, WithDevice::plainPeer, WithDevice::warren);
+                    List.of(
+                            WithDevice::plainPeer,
+                            WithDevice::plainPeer,
+                            WithDevice::withoutFirewall,
+                            WithDevice::warren);
             case "--many" -> List.of(ByHand::vxlan, ByHand::vxlan, WithWarren::large);
             default ->
                     List.of(

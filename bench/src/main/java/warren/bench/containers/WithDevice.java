@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.bench.containers;
 
+import java.util.List;
 import warren.control.DeviceRequest;
+import warren.control.InitRequest;
 import warren.control.NewDevice;
 import warren.lab.WarrenNode;
 
@@ -15,11 +17,7 @@ final class WithDevice {
         WarrenNode gateway = new WarrenNode(hosts.b(), TwoHosts.LAUNCHER);
         gateway.init();
         gateway.container("cb", TwoHosts.CB);
-        NewDevice added =
-                gateway.ask(
-                        agent ->
-                                agent.addDevice(
-                                        new DeviceRequest("laptop", null, null, null, true, null)));
+        NewDevice added = addDevice(gateway);
         ByHand.startUserspaceTunnel(hosts.a());
         hosts.a().write("/run/wg0.conf", added.configuration());
         hosts.a()
@@ -27,27 +25,53 @@ final class WithDevice {
                         "wg-quick strip /run/wg0.conf >/run/stripped; wg setconf wg0 /run/stripped; ip route add "
                                 + TwoHosts.CB
                                 + " dev wg0");
-        return asLaptop(hosts, added.device().address());
+        makeLaptop(hosts, added.device().address());
+        return hosts;
     }
 
-    /// The gateway has no firewall.
+    /// A manually configured tunnel and container on a gateway, outside its overlay network.
     static TwoHosts plainPeer() {
-        TwoHosts hosts = TwoHosts.bare("plain WireGuard peer");
+        TwoHosts hosts = TwoHosts.bare("plain WireGuard peer of a gateway");
+        WarrenNode gateway = new WarrenNode(hosts.b(), TwoHosts.LAUNCHER);
+        hosts.b()
+                .write(
+                        "/etc/warren/agent.conf",
+                        WarrenNode.CONFIGURATION + "interface = warren0\nport = 51830\n");
+        gateway.startAgent();
+        connect(hosts);
+        gateway.ask(agent -> agent.init(new InitRequest("b", "10.200.0.0/16", List.of())));
+        gateway.container("idle", null);
+        NewDevice _ = addDevice(gateway);
+        return hosts;
+    }
+
+    static TwoHosts withoutFirewall() {
+        TwoHosts hosts = TwoHosts.bare("the same without Warren or a firewall");
+        connect(hosts);
+        return hosts;
+    }
+
+    private static NewDevice addDevice(WarrenNode gateway) {
+        return gateway.ask(
+                agent ->
+                        agent.addDevice(new DeviceRequest("laptop", null, null, null, true, null)));
+    }
+
+    private static void connect(TwoHosts hosts) {
         ByHand.addContainer(hosts.b(), "cb", TwoHosts.CB);
         ByHand.startUserspaceTunnel(hosts.a());
         ByHand.startUserspaceTunnel(hosts.b());
         ByHand.addPeer(hosts.a(), hosts.b(), 2, TwoHosts.CB);
         ByHand.addPeer(hosts.b(), hosts.a(), 1, TwoHosts.CA);
         hosts.b().sh("ip link set wg0 mtu 1280");
-        return asLaptop(hosts, TwoHosts.CA);
+        makeLaptop(hosts, TwoHosts.CA);
     }
 
-    private static TwoHosts asLaptop(TwoHosts hosts, String address) {
+    private static void makeLaptop(TwoHosts hosts, String address) {
         hosts.a()
                 .sh(
                         "ip link set wg0 mtu 1280; ip addr add "
                                 + address
                                 + "/32 dev wg0; ip netns attach ca 1");
-        return hosts;
     }
 }
