@@ -147,7 +147,9 @@ final class DeviceTest {
         }
         assertFalse(why(gateway, "laptop", VAULT).good());
         assertTrue(
-                gateway.ask(ControlClient::doctor).jsonText().contains("1 of 1 devices connected"));
+                gateway.ask(ControlClient::doctor)
+                        .jsonText()
+                        .contains("1 of 1 devices had a handshake"));
         String metrics =
                 gateway.machine()
                         .sh("curl -s --unix-socket /run/warren/agent.sock http://warren/metrics");
@@ -196,6 +198,21 @@ final class DeviceTest {
 
         laptop.up(guest);
         laptop.awaitPing("vault.warren.internal");
+        docker.docker(
+                        "network",
+                        "create",
+                        "--driver=warren",
+                        "--ipam-driver=warren",
+                        "--subnet=" + ISOLATED,
+                        "back")
+                .orFail();
+        docker.run("safe", List.of("--network", "back"), "/usr/bin/sleep", "3000");
+        laptop.awaitPing("safe.warren.internal");
+        gateway.await(
+                "`why` finds no fault",
+                agent ->
+                        agent.why(new WhyRequest("guest", "safe")).good()
+                                && agent.why(new WhyRequest(null, "guest")).good());
         assertReachesNoneOf(gossip, WEB, "10.100.0.4", "web.warren.internal");
         laptop.up(file);
         laptop.awaitPing("10.100.0.4");
@@ -266,6 +283,22 @@ final class DeviceTest {
         gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
 
         assertSilent(stream);
+    }
+
+    @Test
+    @Order(6)
+    @Tag("long")
+    void expiryStopsAnOpenConnection() {
+        NewDevice guest = add("guest", null, 45L);
+        laptop.up(guest.configuration());
+        Running stream = openStream();
+
+        Await.until(
+                "it has expired",
+                () -> Instant.now().isAfter(Instant.parse(guest.device().expires())));
+
+        assertSilent(stream);
+        gateway.await("it is removed", agent -> agent.devices().size() == 1);
     }
 
     /// Moves the expiry closer in the ruleset, because the time to set everything up is unknown.

@@ -20,13 +20,13 @@ public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe
     /// Leaves time to respond to the member that asks.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
-    /// @param isTarget whether it has to accept packets, and not only replies
-    SideChecks.DeviceState state(Device device, boolean isTarget) throws IOException {
+    /// @param ping whether it has to answer a ping
+    SideChecks.DeviceState state(Device device, boolean ping) throws IOException {
         observe.run();
         DeviceSessions.Session session = sessions.of(device);
         String title = "device " + device.name() + " (" + device.address() + ")";
         Long age = session.ageSeconds(host.instant());
-        String connected = title + " is connected; its last handshake was " + age + " s ago";
+        String connected = title + " had a handshake " + age + " s ago";
         Finding problem = null;
         if (!session.isConnected(host.instant())) {
             problem =
@@ -38,10 +38,10 @@ public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe
                             "turn on its tunnel, and check that UDP "
                                     + port
                                     + " at the `Endpoint` in its file reaches its gateway");
-        } else if (isTarget && !host.isAnswering(device.address(), PING_TIMEOUT)) {
+        } else if (ping && !host.isAnswering(device.address(), PING_TIMEOUT)) {
             problem =
                     ProblemCode.DEVICE_UNREACHABLE.of(
-                            title + " had a handshake " + age + " s ago, but does not answer pings",
+                            connected + ", but does not answer pings",
                             "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets");
         }
         return new SideChecks.DeviceState(connected, problem);
@@ -51,7 +51,8 @@ public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe
     CheckResult port(List<Device> devices) {
         long connected =
                 devices.stream().filter(it -> sessions.of(it).isConnected(host.instant())).count();
-        String count = connected + " of " + devices.size() + " devices connected";
+        String count =
+                connected + " of " + devices.size() + " devices had a handshake in the last 3 min";
         return connected > 0
                 ? CheckResult.passed("UDP " + port, count)
                 : CheckResult.inconclusive(

@@ -20,6 +20,7 @@ import warren.agent.map.PathSnapshot;
 import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.CheckResult;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.control.Finding;
 import warren.control.PathSide;
@@ -62,7 +63,9 @@ record LocalChecks(
                 }
                 Device device = map.get().device(address);
                 if (device != null) {
-                    connected.add(devices.state(device, address.equals(target)));
+                    // On an isolated network, a device accepts nothing from this node's address.
+                    boolean testable = map.get().cluster().network().around(address).isCommon();
+                    connected.add(devices.state(device, testable && address.equals(target)));
                     routes.add(route(kernel, snapshot, address, NodeNetwork.DEVICE_LINK));
                     continue;
                 }
@@ -152,7 +155,19 @@ record LocalChecks(
                 address.toString(),
                 container.namespacePath().toString(),
                 attached,
-                attached && host.isAnswering(address, CONTAINER_TIMEOUT));
+                attached && exchangesPings(container, address));
+    }
+
+    /// Docker's containers on an isolated network have no route to this node's overlay address, so
+    /// they ping their gateway instead.
+    private boolean exchangesPings(Container container, IpAddress address) {
+        ContainerNetwork network = map.get().cluster().network().around(container.address());
+        IpAddress gateway = NodeNetwork.gateways(network).getFirst();
+        return (network.isCommon() || container.namespace() != null)
+                ? host.isAnswering(address, CONTAINER_TIMEOUT)
+                : host.testInside(
+                        container.namespacePath(),
+                        () -> host.isAnswering(gateway, CONTAINER_TIMEOUT));
     }
 
     /// How many seconds ago the peer's last packet arrived; null if none has.

@@ -97,7 +97,7 @@ record PathExplainer(
                 : ProblemCode.NETWORKS_ISOLATED.of(
                         "%s is on the network %s and %s on %s, which are isolated from each other"
                                 .formatted(source, from, target, to),
-                        "connect one container to both");
+                        "connect one container to both, or add a device with --network");
     }
 
     /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits

@@ -121,7 +121,7 @@ record TargetResolver(
     private static RefusedException notFound(String wanted) {
         return Refusal.of(
                 "no node or container named " + wanted,
-                "see `warren peers` and `warren containers`");
+                "see `warren peers` and `warren containers`, which also lists devices until they expire");
     }
 
     private Target at(IpAddress address) throws RefusedException {
