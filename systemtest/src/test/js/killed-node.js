@@ -9,6 +9,7 @@ await withPage(async (page) => {
   await page.locator('#why').getByText('beta reaches alpha').waitFor();
   await page.getByText('No problems found (2 of 2').waitFor();
   await page.locator('#containers').getByText('10.100.0.3').waitFor();
+  await page.locator('#devices tr', { hasText: 'phone' }).waitFor();
 
   for (const pid of args) process.kill(Number(pid), 'SIGKILL');
   const cell = page.getByLabel('alpha to beta: down');

@@ -20,6 +20,7 @@ const api = {
   node: () => node,
   peers: () => peers,
   status: () => ({ node, findings: [] }),
+  devices: () => [],
   containers: () => [{ name: `redis${MARKUP}`, node: 'n500', nodeId: '500', network: MARKUP, address: '', state: MARKUP }],
   why: (query) => ({ good: true, verdict: `${query} ${MARKUP} from this node`, steps }),
   matrix(query) {

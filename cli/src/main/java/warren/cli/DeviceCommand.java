@@ -16,7 +16,7 @@ import warren.control.NewDevice;
 /// `warren device add`, `list` and `remove`.
 final class DeviceCommand {
     private static final Option NETWORK =
-            Option.valued("--network", "NAME", "isolated network to join (default: warren)");
+            Option.valued("--network", "NAME", "network to join (default: warren)");
     private static final Option PUBLIC_KEY =
             Option.valued("--public-key", "KEY", "the device's own key (default: generate one)");
     private static final Option ENDPOINT =
@@ -73,12 +73,18 @@ final class DeviceCommand {
                         arguments.has(NO_DNS),
                         ttl);
         NewDevice added = console.client().addDevice(request);
+        console.out()
+                .print(
+                        arguments.has(Option.JSON)
+                                ? added.jsonText() + "\n"
+                                : added.configuration());
+        if (console.out().checkError()) {
+            DeviceStatus _ = console.client().removeDevice(new DeviceRef(added.device().name()));
+            throw new IOException("the file could not be written, so the device was not added");
+        }
         if (arguments.has(Option.JSON)) {
-            console.out().println(added.jsonText());
             return;
         }
-        console.out().print(added.configuration());
-        console.out().flush();
         if (request.publicKey() == null && console.isTerminal()) {
             printQrCode(added.configuration(), console);
         }

@@ -73,6 +73,23 @@ final class DeviceCommandTest {
     }
 
     @Test
+    void aDeviceWhoseFileIsLostIsRemoved() throws Exception {
+        agent.answer(
+                "/v1/devices/add", 200, new NewDevice(DEVICE, "[Interface]", List.of()).jsonText());
+        agent.answer("/v1/devices/remove", 200, DEVICE.jsonText());
+        try (PrintStream full = new PrintStream("/dev/full", UTF_8)) {
+            Console console =
+                    new Console(
+                            InputStream.nullInputStream(),
+                            full,
+                            new PrintStream(err, true, UTF_8),
+                            () -> new ControlClient(socket));
+            assertEquals(Exit.FAILED, Commands.run(console, "device", "add", "laptop"));
+        }
+        assertTrue(agent.requests().getLast().contains("/v1/devices/remove"));
+    }
+
+    @Test
     void lists() throws Exception {
         agent.answer("/v1/devices", 200, "[" + DEVICE.jsonText() + "]");
 

@@ -91,7 +91,7 @@ final class NamedNetworksTest {
                                 == 0);
         onA.docker("rm", "--force", "app").orFail();
         Command.Result refused = a.warren("network", "remove", "back");
-        assertTrue(refused.err().contains("has containers on b"), refused::toString);
+        assertTrue(refused.err().contains("has containers or devices on b"), refused::toString);
         onB.docker("rm", "--force", "db").orFail();
         a.warren("network", "remove", "back").orFail();
         assertEquals("", describe(onA, "back"));

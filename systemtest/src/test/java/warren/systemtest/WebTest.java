@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.control.DeviceRequest;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
@@ -28,6 +29,7 @@ final class WebTest {
         a.init();
         b.join(a);
         b.container("db", "10.100.0.3");
+        a.ask(agent -> agent.addDevice(new DeviceRequest("phone", null, null, null, false, null)));
         page = new WebPage(a);
     }
 

@@ -20,7 +20,7 @@ public record Device(
         IpAddress address,
         String network,
         @Nullable Instant expires) {
-    /// No container's name has a space, so no release takes such an address for a container's.
+    /// No container's name has a space, so older versions leave these addresses allocated.
     private static final String ALLOCATION_PREFIX = "device ";
 
     /// One DNS label.

@@ -126,6 +126,9 @@ public final class Devices {
     /// Refuses a device that [#add] would not accept.
     public void requireAddable(String name, PublicKey publicKey) throws IOException {
         load();
+        if (!removed.isEmpty()) { // or the name would still have its address, on any network
+            save();
+        }
         Device named = byName.get(name);
         if (named != null) {
             throw Refusal.of(
@@ -194,9 +197,7 @@ public final class Devices {
                     e);
         }
         for (String name : removed) {
-            if (!allocations().containsKey(Device.allocation(name))) {
-                addresses.release(Device.allocation(name));
-            }
+            addresses.release(Device.allocation(name));
         }
         removed.clear();
     }

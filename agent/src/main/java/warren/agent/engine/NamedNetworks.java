@@ -105,8 +105,8 @@ public final class NamedNetworks implements NetworkApi {
         // After a conflict, the containers on the subnet may belong to the other network.
         if (!users.isEmpty() && usage.table().conflict(network) == null) {
             throw Refusal.of(
-                    "network " + name + " has containers on " + String.join(", ", users),
-                    "stop or disconnect them, and remove its devices; if a node is gone for good, run `warren forget NODE`");
+                    "network " + name + " has containers or devices on " + String.join(", ", users),
+                    "stop, disconnect or remove them; if a node is gone for good, run `warren forget NODE`");
         }
         replica.remove(name);
         docker.reconcileNow();

@@ -111,7 +111,7 @@ record SubnetUsage(
             }
         }
         List<String> nodes = nodesWithContainers(subnet);
-        return nodes.isEmpty() ? null : "containers on " + String.join(", ", nodes);
+        return nodes.isEmpty() ? null : "containers or devices on " + String.join(", ", nodes);
     }
 
     /// Claims outlast containers, so they also reveal recent use by CNI and by older releases.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import warren.agent.config.Ipv6Answers;
+import warren.agent.device.Device;
 import warren.agent.dns.DnsListeners;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
@@ -142,6 +143,21 @@ public final class Names implements AutoCloseable {
             all.add(
                     ProblemCode.DNS_FAILED.of(
                             cause, "the agent retries; if it persists, restart the container"));
+        }
+        for (Device device : local.devices().values()) {
+            ContainerNetwork network = map.get().cluster().network().around(device.address());
+            if (directory
+                            .table()
+                            .find(NamedAddress.ofTitle(device.name()), network::equals, false)
+                            .size()
+                    > 1) {
+                all.add(
+                        ProblemCode.DUPLICATE_NAME.of(
+                                "device "
+                                        + device.name()
+                                        + " shares its name with a container or device, so DNS returns both",
+                                "remove it and add it under another name"));
+            }
         }
         int unnamed = gossip.names().omitted();
         if (unnamed > 0) {

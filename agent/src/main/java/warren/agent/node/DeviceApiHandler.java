@@ -14,6 +14,8 @@ import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
 import warren.agent.device.WgQuickFile;
+import warren.agent.firewall.NftFeature;
+import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
@@ -50,6 +52,7 @@ record DeviceApiHandler(
         Rejoiner rejoiner,
         SettingsFile settings,
         Names names,
+        PacketFilter filter,
         Attachments attachments,
         Reconciler reconciler,
         GatewayStep gateway,
@@ -69,6 +72,9 @@ record DeviceApiHandler(
         rejoiner.requireMember();
         String name = DeviceRequests.name(request);
         Duration ttl = DeviceRequests.ttl(request);
+        if (!request.noDns() && filter.missing().contains(NftFeature.MASQUERADE)) {
+            throw Refusal.of("this kernel has no NAT, which DNS for devices needs", "use --no-dns");
+        }
         GatewayEndpoint endpoint =
                 GatewayEndpoint.of(
                         request.endpoint(),
@@ -196,7 +202,7 @@ record DeviceApiHandler(
     public synchronized DeviceStatus remove(DeviceRef request) throws IOException {
         DeviceStatus removed =
                 reconciler.changeDevices(() -> status(devices.remove(request.name())));
-        Finding problem = gateway.fileProblem();
+        Finding problem = gateway.removalProblem();
         if (problem != null) {
             throw new IOException(problem.line());
         }

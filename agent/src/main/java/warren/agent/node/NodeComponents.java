@@ -293,6 +293,7 @@ final class NodeComponents {
                                 rejoiner,
                                 settings,
                                 names,
+                                filter,
                                 attachments,
                                 reconciler,
                                 gateway,

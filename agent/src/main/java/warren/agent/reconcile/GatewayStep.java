@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
@@ -35,7 +36,7 @@ import warren.net.PublicKey;
 
 /// Keeps the map's devices current, and runs their WireGuard interface while there are any. Its
 /// failures affect only devices, so they do not fail a pass. Confined to the reconcile loop, except
-/// for [#problems].
+/// for the methods that return problems.
 public final class GatewayStep {
     private static final Logger LOG = System.getLogger(GatewayStep.class.getName());
 
@@ -49,6 +50,9 @@ public final class GatewayStep {
 
     private volatile @Nullable Finding fileProblem;
     private volatile @Nullable Finding tunnelProblem;
+
+    /// Whether the interface may still have the peer of a device that was removed or has expired.
+    private volatile boolean revoking;
 
     public GatewayStep(
             Host host,
@@ -75,6 +79,7 @@ public final class GatewayStep {
         } catch (IOException e) {
             fileProblem = describe(e);
         }
+        revoking |= !Set.copyOf(devices.all()).containsAll(map.get().local().devices());
         map.update(local -> local.withDevices(devices.all()));
     }
 
@@ -100,6 +105,7 @@ public final class GatewayStep {
                 configure();
             }
             tunnelProblem = null;
+            revoking = false;
         } catch (IOException e) {
             tunnelProblem = describe(e);
         }
@@ -109,11 +115,36 @@ public final class GatewayStep {
         sessions.update(List.of());
         if (tunnel.isStarting() || (link != null && Snapshot.isOurs(link))) {
             tunnel.remove();
-            Link left = kernel.link(NodeNetwork.DEVICE_LINK); // a process takes a moment to exit
-            if (left != null && Snapshot.isOurs(left)) {
-                kernel.apply(new Change.DeleteLink(left.index()));
-            }
+            deleteLink(); // a process takes a moment to exit
         }
+    }
+
+    private void deleteLink() throws IOException {
+        Link link = kernel.link(NodeNetwork.DEVICE_LINK);
+        if (link != null && Snapshot.isOurs(link)) {
+            kernel.apply(new Change.DeleteLink(link.index()));
+        }
+    }
+
+    /// Call it after a full pass, even a failed one. If a peer cannot be removed, all devices are
+    /// disconnected.
+    void completeRevocation() {
+        try {
+            if (revoking) {
+                apply(kernel.snapshot());
+            }
+            if (revoking) {
+                deleteLink();
+                revoking = false;
+            }
+        } catch (IOException e) {
+            tunnelProblem = describe(e);
+        }
+    }
+
+    /// Why a removed device may still connect, now or after a restart; null if none can.
+    public @Nullable Finding removalProblem() {
+        return revoking ? tunnelProblem : fileProblem;
     }
 
     private void configure() throws IOException {

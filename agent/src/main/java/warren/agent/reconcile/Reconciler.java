@@ -154,15 +154,11 @@ public final class Reconciler {
                 });
     }
 
-    /// Changes the devices, applies that to their interface even if the rest of a pass fails, and
-    /// runs a full pass.
+    /// Changes the devices and runs a full pass.
     public <T> T changeDevices(Loop.Work<T> change) throws IOException {
         return call(
                 () -> {
                     T result = change.run();
-                    gateway.publish();
-                    containers.publish();
-                    gateway.apply(kernel.snapshot());
                     fullPass();
                     return result;
                 });
@@ -313,6 +309,7 @@ public final class Reconciler {
         if (!complete) {
             fastPath.passFailed(map.get(), firewall.filter());
         }
+        gateway.completeRevocation();
         containers.serveDns();
         status.report(found);
         schedule.fullPassEnded(
@@ -326,8 +323,8 @@ public final class Reconciler {
     }
 
     private void reconcile(List<Finding> found) throws IOException {
-        Snapshot before = kernel.snapshot();
         gateway.publish();
+        Snapshot before = kernel.snapshot();
         containers.publish();
         firewall.secure(map, before, publisher.trusted(new HostNetwork(before)));
         firewall.open(map.get(), before, host.nanoTime(), found);

@@ -40,11 +40,27 @@ class NftRulesetTest {
         "VXLAN, fib saddr",
         "VXLAN, wrvx",
         "ISOLATION, wr_isolation",
+        "DEVICES, wrdev",
         "SERVED, wr_served"
     })
     void anUnusedFeatureHasNoRules(Use use, String word) {
         assertTrue(FULL.contains(word));
         assertFalse(Rulesets.without(use).text(Set.of()).contains(word));
+    }
+
+    @Test
+    void aDeviceReachesOnlyItsNetworkUntilItExpires() {
+        assertEquals(
+                """
+                ip saddr != @wr_devices counter drop
+                meta time >= 4000000000 jump wr_expired
+                ip saddr != 10.100.192.0/18 ip daddr != 10.100.192.0/18 ip saddr 10.100.0.0/16 ip daddr 10.100.0.0/16 accept
+                ip saddr 10.100.200.0/24 ip daddr 10.100.200.0/24 accept
+                counter drop
+                ip saddr 10.100.200.8 meta time >= 4000000000 counter drop
+                ip daddr 10.100.200.8 meta time >= 4000000000 counter drop
+                """,
+                chain("wr_from_device") + chain("wr_expired"));
     }
 
     @Test

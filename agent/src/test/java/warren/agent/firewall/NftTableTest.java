@@ -10,8 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.firewall.Rulesets.Use;
 import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The table in a network namespace of the test's own. `nft` is the real one, behind a script that
 /// rejects chosen input as a kernel without some feature would.
@@ -76,6 +82,28 @@ class NftTableTest {
                 "add element inet warren wr_inside { eth0 }",
                 "add chain inet warren wr_prerouting { policy drop ; }",
                 "add table inet warren { flags dormant ; }");
+    }
+
+    @Test
+    void loadsAThousandDevicesThatExpire() throws IOException {
+        IpPrefix network = IpPrefix.parse("10.100.0.0/16");
+        List<NftRuleset.DeviceFilter> all =
+                IntStream.range(0, 1024)
+                        .mapToObj(
+                                i ->
+                                        new NftRuleset.DeviceFilter(
+                                                IpAddress.v4(0x0a640400 + i),
+                                                network,
+                                                network.address(),
+                                                Instant.ofEpochSecond(4_000_000_000L + i)))
+                        .toList();
+        NftScript script = new NftScript(Map.of("drop", "drop"));
+        DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));
+        inNamespace(
+                _ -> {
+                    Nft.SYSTEM.load(script.text());
+                    assertTrue(nft("list chain inet warren wr_expired").contains("10.100.7.255"));
+                });
     }
 
     @Test

@@ -62,6 +62,11 @@ public final class MemoryFilter implements PacketFilter {
                 text.append("filter ").append(filter.link()).append(" may send as ");
                 text.append(words(filter.addresses())).append('\n');
             }
+            for (NftRuleset.DeviceFilter device : rules.devices().all()) {
+                text.append(
+                        "filter device %s until %s\n"
+                                .formatted(device.address(), device.expires()));
+            }
             for (NftRuleset.VxlanSender node : rules.vxlanSenders()) {
                 text.append("filter ").append(node.address()).append(" may send as ");
                 text.append(words(node.prefixes())).append(" unencrypted\n");

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.api.DeviceApi;
 import warren.agent.device.Devices;
 import warren.agent.dns.DnsQuery;
+import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryDns;
 import warren.agent.names.Dns;
 import warren.agent.node.Agents.Agent;
@@ -225,7 +226,7 @@ class DevicesTest {
         assertEquals(before, everything());
     }
 
-    /// The tunnel keeps forwarding, as after its last container.
+    /// All state except the tunnel's forwarding sysctls, which stay on once set.
     private String everything() throws IOException {
         Path file = gateway.file("devices.json");
         return gateway.rawText().replaceAll("sysctl .* wg0 = 1\n", "")
@@ -351,6 +352,72 @@ class DevicesTest {
         Files.delete(obstacle);
         agents.pass(Duration.ofSeconds(6));
         assertFalse(Files.readString(gateway.file("devices.json")).contains("phone"));
+    }
+
+    @Test
+    void allDevicesAreDisconnectedIfAPeerCannotBeRemoved() throws IOException {
+        api().add(named("laptop"));
+        api().add(named("phone"));
+        tunnel().setBroken(true);
+        gateway.host().filter().refuse("no nft");
+
+        api().remove(new DeviceRef("phone"));
+
+        assertNull(gateway.host().kernel().link("wrdev"));
+    }
+
+    @Test
+    void aDeviceExpiresWhilePassesFail() throws IOException {
+        api().add(named("laptop"));
+        DeviceStatus guest =
+                api().add(new DeviceRequest("guest", null, null, null, false, 5L)).device();
+        assertTrue(gateway.rawText().contains(guest.address() + " until " + guest.expires()));
+        gateway.host().filter().refuse("no nft");
+
+        agents.pass(Duration.ofSeconds(7));
+
+        assertEquals(1, tunnel().state().peers().size());
+    }
+
+    @Test
+    void aNameDoesNotKeepItsNetworkAfterAnUnsavedRemoval() throws IOException {
+        api().add(named("laptop"));
+        api().add(new DeviceRequest("guest", "10.100.200.0/24", null, null, false, null));
+        Path obstacle = Files.createDirectories(gateway.file("devices.json.new/full"));
+        assertThrows(IOException.class, () -> api().remove(new DeviceRef("guest")));
+        Files.delete(obstacle);
+
+        assertFalse(api().add(named("guest")).device().address().startsWith("10.100.200."));
+    }
+
+    @Test
+    void aLaterContainerWithItsNameIsReported() throws IOException {
+        api().add(named("third"));
+        agents.join("third", db).attach();
+        agents.pass(Duration.ofSeconds(15));
+
+        assertTrue(problems().contains("device third shares its name"), problems());
+    }
+
+    @Test
+    void aDeviceWhoseAddressIsUsedElsewhereIsDisconnected() throws IOException {
+        String address = api().add(named("laptop")).device().address();
+        gateway.daemon().close();
+        Path file = gateway.file("devices.json");
+        Files.writeString(file, Files.readString(file).replace(address, db.container().toString()));
+        restart();
+        agents.pass(Duration.ofSeconds(15));
+
+        assertTrue(problems().contains("device laptop is disconnected"), problems());
+        assertEquals(List.of(), tunnel().state().peers());
+        assertFalse(gateway.rawText().contains("filter device"));
+    }
+
+    @Test
+    void dnsIsRefusedWithoutNat() throws IOException {
+        gateway.host().filter().lack(NftFeature.MASQUERADE);
+
+        assertRefusedWithoutChange("--no-dns", () -> api().add(named("laptop")));
     }
 
     @Test

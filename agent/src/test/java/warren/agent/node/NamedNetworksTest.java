@@ -114,7 +114,9 @@ final class NamedNetworksTest {
         on(a).create(new NetworkRequest("back", SUBNET, false));
         attachToSubnet();
         for (Agents.Agent each : agents.all()) {
-            assertRefused("containers on b", () -> on(each).remove(new NetworkRequest("back")));
+            assertRefused(
+                    "containers or devices on b",
+                    () -> on(each).remove(new NetworkRequest("back")));
         }
         b.daemon().node().detach(new DetachRequest("db"));
         agents.pass(Duration.ofSeconds(1));
@@ -137,7 +139,8 @@ final class NamedNetworksTest {
         }
         assertRefused("all isolated subnets", () -> on(a).create(new NetworkRequest("last")));
         assertRefused(
-                "containers on b", () -> on(a).create(new NetworkRequest("last", SUBNET, false)));
+                "containers or devices on b",
+                () -> on(a).create(new NetworkRequest("last", SUBNET, false)));
     }
 
     @Test
