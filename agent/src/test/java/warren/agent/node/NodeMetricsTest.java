@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.FastCurves;
+import warren.control.DeviceRequest;
 import warren.control.LeaveRequest;
 
 @ExtendWith(FastCurves.class)
@@ -50,6 +51,8 @@ class NodeMetricsTest {
     @Test
     void describesAHealthyNode() throws IOException {
         a.attach();
+        var phone = new DeviceRequest("phone", null, null, null, false, 600L);
+        a.daemon().node().devices().add(phone);
         agents.pass(Duration.ofSeconds(5));
         a.resolve("a");
         a.resolve("nobody.warren.internal");
@@ -67,7 +70,8 @@ class NodeMetricsTest {
                         "warren_members{state=\"alive\"} 2.0",
                         "warren_paths{kind=\"direct\"} 1.0",
                         "warren_containers 1.0",
-                        "warren_addresses_used 2.0",
+                        "warren_devices 1.0",
+                        "warren_addresses_used 3.0",
                         "warren_dns_queries_total{result=\"noerror\"} 1.0",
                         "warren_dns_queries_total{result=\"nxdomain\"} 1.0")) {
             assertTrue(text.contains(line), line);
