@@ -16,6 +16,7 @@ import warren.lab.WarrenNode;
 
 /// A device and its gateway with the kernel's WireGuard. The gateway has no container.
 @Tag("kernel")
+@Tag("long")
 class KernelDeviceTest {
     @Test
     void aLaptopBehindNatReachesAContainerByNameUntilItIsRemoved() {
