@@ -19,7 +19,10 @@ services:
 
   db:
     image: redis
-    networks: [backend]
+    networks:
+      backend:
+        driver_opts:
+          warren.allow: "app:6379"
 
 networks:
   frontend:

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.ProtectedAttachRequest;
 
 /// `warren attach`: gives a container an interface on the overlay network.
 final class AttachCommand {
@@ -21,12 +22,18 @@ final class AttachCommand {
     private static final Option IFNAME =
             Option.valued("--ifname", "NAME", "interface name in the container (default: eth0)");
 
+    private static final Option ALLOW =
+            Option.valued(
+                    "--allow",
+                    "LIST",
+                    "admit only these clients, as in 'web:5432, backup' (default: the whole network)");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "attach",
                     "attach a network namespace to the overlay network",
                     List.of("NAME"),
-                    List.of(NETNS, IP, IFNAME, Option.JSON),
+                    List.of(NETNS, IP, IFNAME, ALLOW, Option.JSON),
                     AttachCommand::run);
 
     private AttachCommand() {}
@@ -38,7 +45,12 @@ final class AttachCommand {
                         Objects.requireNonNull(arguments.value(NETNS)),
                         arguments.value(IP),
                         arguments.value(IFNAME));
-        Attachment attachment = console.client().attach(request);
+        String allow = arguments.value(ALLOW);
+        Attachment attachment =
+                allow == null
+                        ? console.client().attach(request)
+                        : console.client()
+                                .attachProtected(new ProtectedAttachRequest(request, allow));
         if (arguments.has(Option.JSON)) {
             console.out().println(attachment.jsonText());
             return Exit.DONE;

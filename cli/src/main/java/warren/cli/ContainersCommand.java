@@ -2,9 +2,19 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import warren.control.ClusterContainer;
-import warren.control.Message;
+import warren.control.ContainerRule;
+import warren.control.RefusedException;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
@@ -20,22 +30,52 @@ final class ContainersCommand {
 
     private static int run(Arguments arguments, Console console) throws IOException {
         List<ClusterContainer> containers = console.client().containers();
+        Map<List<String>, String> rules = rules(console);
+        Function<ClusterContainer, @Nullable String> rule =
+                it -> rules.get(List.of(it.nodeId(), it.address()));
         if (arguments.has(Option.JSON)) {
-            console.out().println(Message.jsonText(containers));
+            ArrayNode all = JsonMapper.shared().createArrayNode();
+            for (ClusterContainer each : containers) {
+                ObjectNode tree = (ObjectNode) JsonMapper.shared().readTree(each.json());
+                all.add(rule.apply(each) == null ? tree : tree.put("allow", rule.apply(each)));
+            }
+            console.out().println(JsonMapper.shared().writeValueAsString(all));
         } else if (containers.isEmpty()) {
             console.out().println("No containers are attached in this cluster.");
         } else {
-            Table table = new Table("CONTAINER", "NODE", "NETWORK", "ADDRESS", "STATE");
+            String[] header = {"CONTAINER", "NODE", "NETWORK", "ADDRESS", "STATE", "ALLOW"};
+            int columns = rules.isEmpty() ? header.length - 1 : header.length;
+            Table table = new Table(Arrays.copyOf(header, columns));
             for (ClusterContainer each : containers) {
-                table.add(
-                        each.name().isEmpty() ? "-" : each.name(),
-                        each.node(),
-                        each.network(),
-                        each.address(),
-                        each.state());
+                String[] row = {
+                    each.name().isEmpty() ? "-" : each.name(),
+                    each.node(),
+                    each.network(),
+                    each.address(),
+                    each.state(),
+                    Objects.requireNonNullElse(rule.apply(each), "*")
+                };
+                table.add(Arrays.copyOf(row, columns));
             }
             table.print(console.out());
         }
         return Exit.DONE;
+    }
+
+    /// By node ID and address. An older agent knows none.
+    private static Map<List<String>, String> rules(Console console) throws IOException {
+        Map<List<String>, String> all = new HashMap<>();
+        try {
+            for (ContainerRule rule : console.client().rules()) {
+                all.put(
+                        List.of(rule.nodeId(), rule.address()),
+                        Objects.requireNonNullElse(rule.allow(), "?"));
+            }
+        } catch (RefusedException e) {
+            if (!e.problem().error().contains("no such")) {
+                throw e;
+            }
+        }
+        return all;
     }
 }

@@ -12,7 +12,7 @@ final class WhyCommand {
     static final Subcommand COMMAND =
             new Subcommand(
                     "why",
-                    "diagnose the path from A (default: this node) to node, container or address B",
+                    "diagnose the path from A (default: this node) to node, container or address B[:PORT]",
                     List.of("[A]", "B"),
                     List.of(Option.JSON),
                     WhyCommand::run);

@@ -3,6 +3,7 @@ package warren.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.control.ClusterContainer;
+import warren.control.ContainerRule;
 import warren.control.ControlClient;
 import warren.control.Message;
 import warren.control.Status;
@@ -52,6 +54,7 @@ final class MonitoringCommandsTest {
 
     @Test
     void containersAreATable() throws Exception {
+        agent.answer("/v1/rules", 404, "{\"error\":\"the agent has no such endpoint\"}");
         agent.answer(
                 "/v1/containers",
                 200,
@@ -62,6 +65,13 @@ final class MonitoringCommandsTest {
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
                 run(Exit.DONE, "containers"));
+
+        agent.answer(
+                "/v1/rules",
+                200,
+                Message.jsonText(List.of(new ContainerRule("ab", "10.100.192.2", "web:80"))));
+        assertTrue(run(Exit.DONE, "containers").endsWith("running  web:80\n"));
+        assertTrue(run(Exit.DONE, "containers --json").contains("\"allow\":\"web:80\""));
     }
 
     @Test

@@ -167,6 +167,18 @@ public final class ControlClient {
                 Attachment.class, http.post("/v1/attach", request.json(), CHANGE_TIMEOUT));
     }
 
+    /// Older agents respond with 404, and attach nothing.
+    public Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
+        return Message.read(
+                Attachment.class,
+                http.post("/v1/attach/protected", request.json(), CHANGE_TIMEOUT));
+    }
+
+    /// The access rules of all nodes' containers. Older agents respond with 404.
+    public List<ContainerRule> rules() throws IOException {
+        return Message.readList(ContainerRule.class, http.get("/v1/rules", CHANGE_TIMEOUT));
+    }
+
     public Detachment detach(DetachRequest request) throws IOException {
         return Message.read(
                 Detachment.class, http.post("/v1/detach", request.json(), CHANGE_TIMEOUT));

@@ -28,7 +28,12 @@ public record MemberQuestion(Ask ask, String node, @Nullable String target, @Nul
         /// Whether the receiver can connect to the join port of a node: a [Step].
         KNOCK,
         /// The receiver's [MatrixRow] for the comma-separated node IDs in `target`.
-        PATHS
+        PATHS,
+        /// Whether an access rule admits the IPv4 address or node ID `node`: a [Step]. `target` is
+        /// the container's address, a space, and ports as in a rule or `/other` for a ping.
+        ACCESS,
+        /// The [ContainerRule]s for the comma-separated addresses in `target`.
+        RULES
     }
 
     /// A request for the receiver itself.

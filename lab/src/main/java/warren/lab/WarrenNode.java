@@ -13,6 +13,7 @@ import warren.control.AttachRequest;
 import warren.control.ControlClient;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
+import warren.control.ProtectedAttachRequest;
 
 /// A machine with Warren installed. Tests use it only through its command line and its API.
 public final class WarrenNode {
@@ -154,8 +155,18 @@ public final class WarrenNode {
     ///
     /// @param address null lets the agent choose one
     public void container(String name, @Nullable String address) {
+        container(name, address, null);
+    }
+
+    /// @param rule its access rule; null for none
+    public void container(String name, @Nullable String address, @Nullable String rule) {
         machine.sh("ip netns add " + name + " && ip -n " + name + " link set lo up");
-        ask(agent -> agent.attach(new AttachRequest(name, "/run/netns/" + name, address)));
+        var request = new AttachRequest(name, "/run/netns/" + name, address);
+        ask(
+                agent ->
+                        rule == null
+                                ? agent.attach(request)
+                                : agent.attachProtected(new ProtectedAttachRequest(request, rule)));
     }
 
     public Command.Result inContainer(String name, String... command) {

@@ -69,11 +69,12 @@ final class ArchitectureTest {
             agent.map may use kernel container device member
             agent.peer may use problem host kernel firewall tunnel map
             agent.names may use problem config dns host kernel container device member map
-            agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names
+            agent.access may use problem store host firewall container map names
+            agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names access
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
-            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer names
-            agent.metrics may use problem api host kernel device tunnel member map peer names diagnostics""";
+            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer names access
+            agent.metrics may use problem api host kernel firewall container device tunnel member map peer names diagnostics""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

@@ -3,6 +3,7 @@ package warren.systemtest;
 
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -137,6 +138,33 @@ final class CniTest {
                             .toList();
             return calls.stream().map(CompletableFuture::join).toList();
         }
+    }
+
+    @Test
+    void aRuleInTheConfigurationOrTheArgumentsIsEnforced() {
+        List.of("db", "cache", "web", "guest").forEach(CniTest::namespace);
+        ObjectNode closed = warren("1.0.0").put("warren.allow", "web");
+        assertTrue(
+                call("ADD", "db", closed.deepCopy().put("warren.alow", ""))
+                        .out()
+                        .contains("warren.alow"));
+        String db = call("ADD", "db", closed).orFail().out();
+        String cache =
+                a.machine()
+                        .runWithInput(
+                                closed.toString(),
+                                "sh",
+                                "-c",
+                                "CNI_ARGS=warren.allow=guest CNI_COMMAND=ADD CNI_CONTAINERID=cache CNI_NETNS=/run/netns/cache CNI_IFNAME=eth0 /opt/cni/bin/warren")
+                        .orFail()
+                        .out();
+        var _ = callConcurrently("ADD", List.of("web", "guest"));
+        List<String> addresses = Manual.find("\"(10[.]100[.0-9]+)/32", db + cache);
+
+        a.assertReaches("web", addresses.getFirst());
+        a.assertReaches("guest", addresses.getLast());
+        assertFalse(
+                a.reaches("guest", addresses.getFirst()) || a.reaches("web", addresses.getLast()));
     }
 
     @Test

@@ -81,6 +81,9 @@ final class ComposeExampleTest {
                     proxy.run(() -> DnsProbe.query("db", Await.TIMEOUT)));
         }
         assertFalse(connects(first, PROXY, second.address(DB, "backend"), 6379));
+        first.docker("network", "connect", "backend", PROXY).orFail();
+        assertTrue(connects(first, PROXY, second.address("counter-app-1", "backend"), 80));
+        assertFalse(connects(first, PROXY, second.address(DB, "backend"), 6379));
         assertTrue(connects(first, PROXY, DockerCluster.GATEWAY, 53));
         assertFalse(connects(second, DB, DockerCluster.GATEWAY, 53));
     }

@@ -36,7 +36,7 @@ final class NftPortabilityTest {
                 node.join(nodes.getFirst());
             }
             nodes.add(node);
-            node.container("c", address(node));
+            node.container("c", address(node), "c, c:80, c:90-99/udp, *:9187");
         }
         assertEquals(3, nodes.stream().map(it -> it.machine().sh("nft -v")).distinct().count());
     }

@@ -26,6 +26,7 @@ import warren.control.Message;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Problem;
+import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.TrustRequest;
@@ -84,6 +85,12 @@ public final class HttpApi {
                 .get("/v1/doctor", answer(agent::doctor))
                 .get("/v1/addresses", answer(() -> agent.node().addresses()))
                 .post("/v1/attach", answer(AttachRequest.class, it -> agent.node().attach(it)))
+                .post(
+                        "/v1/attach/protected",
+                        answer(
+                                ProtectedAttachRequest.class,
+                                it -> agent.node().attachProtected(it)))
+                .get("/v1/rules", list(() -> agent.node().rules()))
                 .post("/v1/detach", answer(DetachRequest.class, it -> agent.node().detach(it)))
                 .post("/v1/docker/enable", answer(() -> agent.node().docker(true)))
                 .post("/v1/docker/disable", answer(() -> agent.node().docker(false)))

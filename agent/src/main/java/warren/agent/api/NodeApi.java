@@ -8,6 +8,7 @@ import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
+import warren.control.ContainerRule;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
@@ -23,6 +24,7 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.PingReport;
+import warren.control.ProtectedAttachRequest;
 import warren.control.SecretStatus;
 import warren.control.Token;
 import warren.control.Trust;
@@ -83,6 +85,10 @@ public interface NodeApi {
     AddressReport addresses() throws IOException;
 
     Attachment attach(AttachRequest request) throws IOException;
+
+    Attachment attachProtected(ProtectedAttachRequest request) throws IOException;
+
+    List<ContainerRule> rules();
 
     Detachment detach(DetachRequest request) throws IOException;
 

@@ -194,15 +194,19 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
 
     /// The value of a key in `CNI_ARGS`; null if it is absent.
     @Nullable String argument(String name) throws CniException {
-        String found = null;
+        return arguments().get(name);
+    }
+
+    Map<String, String> arguments() throws CniException {
+        Map<String, String> found = new HashMap<>();
         for (String pair : variable("CNI_ARGS").split(";", -1)) {
             int equals = pair.indexOf('=');
             if (equals <= 0 && !pair.isEmpty()) {
                 throw new CniException(
                         Code.VARIABLES, "invalid entry in CNI_ARGS: " + pair, "write NAME=VALUE");
             }
-            if (equals > 0 && pair.substring(0, equals).equals(name)) {
-                found = pair.substring(equals + 1);
+            if (equals > 0) {
+                found.put(pair.substring(0, equals), pair.substring(equals + 1));
             }
         }
         return found;

@@ -66,7 +66,8 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
         IpAddress ipv6 = NodeAddress.container(cluster.id(), ipv4);
         try {
             ContainerLink link =
-                    attachments.attachLink(key, options.names(), netns, call.ifname(), ipv4);
+                    attachments.attachLink(
+                            key, options.names(), options.rule(), netns, call.ifname(), ipv4);
             return CniResult.of(call, link, List.of(ipv4, ipv6));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());
@@ -95,7 +96,7 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
     private IpAddress reserve(String key, Path netns, CniOptions options)
             throws CniException, IOException {
         try {
-            return attachments.reserve(key, netns, options.address());
+            return attachments.reserve(key, options.names(), netns, options.address());
         } catch (RefusedException e) {
             requireNamespace(netns);
             // Other causes may be temporary: a container may exit, or the tunnel come up.

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import warren.agent.cni.CniException.Code;
+import warren.agent.container.AccessRule;
 import warren.agent.container.ContainerNames;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -23,7 +25,7 @@ import warren.net.IpPrefix;
 /// @param address the requested address, or an isolated subnet for any address in it; null for any
 ///     address of the default network
 /// @param names the container's DNS names
-record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
+record CniOptions(@Nullable IpPrefix address, ContainerNames names, @Nullable AccessRule rule) {
     private static final String ONE_ADDRESS =
             "request one IPv4 address of the overlay network; the IPv6 address is derived from it";
 
@@ -36,7 +38,29 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names) {
                     "remove it: the agent assigns addresses");
         }
         ContainerNetwork network = network(call, cluster.network());
-        return new CniOptions(requested(network, address(call, cluster.id())), names(call));
+        return new CniOptions(
+                requested(network, address(call, cluster.id())), names(call), rule(call));
+    }
+
+    /// In order of precedence: `runtimeConfig`, `args.cni`, `args`, `CNI_ARGS`, and the plugin's
+    /// own configuration. All are checked.
+    private static @Nullable AccessRule rule(CniCall call) throws CniException {
+        JsonNode configuration = call.configuration();
+        JsonNode arguments = JsonMapper.shared().valueToTree(call.arguments());
+        try {
+            List<AccessRule> all =
+                    Stream.of(
+                                    configuration.path("runtimeConfig"),
+                                    configuration.at("/args/cni"),
+                                    configuration.path("args"),
+                                    arguments,
+                                    configuration)
+                            .flatMap(it -> Stream.ofNullable(AccessRule.fromOptions(it)))
+                            .toList();
+            return all.isEmpty() ? null : all.getFirst();
+        } catch (IllegalArgumentException e) {
+            throw new CniException(Code.CONFIGURATION, String.valueOf(e.getMessage()), null);
+        }
     }
 
     /// Podman passes aliases by network name (capability `aliases`), and nerdctl the host name.

@@ -10,6 +10,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.api.CniResponse;
+import warren.agent.container.AccessRule;
 import warren.control.text.UserText;
 
 /// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
@@ -48,6 +49,15 @@ record Netavark(Function<CniCall, CniResponse> cni) {
     }
 
     private CniResponse setup(JsonNode input, String netns) {
+        JsonNode options = input.at("/network_options/options");
+        if (options.has(AccessRule.OPTION)
+                && options.valueStream().anyMatch(it -> it.stringValue("").isEmpty())) {
+            return error(
+                    "an option has no value; Podman splits options at commas, so separate the entries of "
+                            + AccessRule.OPTION
+                            + " with spaces");
+        }
+
         CniResponse added = call("ADD", input, netns);
         return added.isDone() ? new CniResponse(true, status(added.json())) : added;
     }
@@ -71,6 +81,10 @@ record Netavark(Function<CniCall, CniResponse> cni) {
         runtime.set("ips", options.path("static_ips"));
         runtime.putObject("aliases")
                 .set(network.path("name").asString(""), options.path("aliases"));
+        // The container's options for this network take precedence over the network's own.
+        ObjectNode arguments = configuration.putObject("args");
+        network.path("options").forEachEntry(arguments::set);
+        arguments.set("cni", options.path("options"));
         CniResponse answer = cni.apply(new CniCall(Map.copyOf(variables), configuration));
         if (answer.isDone()) {
             return answer;

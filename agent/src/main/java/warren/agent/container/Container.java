@@ -20,13 +20,15 @@ import warren.net.IpAddress;
 ///     an engine moves the interface
 /// @param address its IPv4 address; the IPv6 one is derived from it
 /// @param interfaceName the initial name of its end of the pair
+/// @param rule null if its whole network may connect to it
 public record Container(
         String name,
         ContainerNames names,
         Path netns,
         @Nullable NamespaceId namespace,
         IpAddress address,
-        String interfaceName) {
+        String interfaceName,
+        @Nullable AccessRule rule) {
     /// The default name of a container's interface.
     public static final String INTERFACE = "eth0";
 
@@ -41,6 +43,16 @@ public record Container(
     /// A CNI attachment's name combines those of a network, a container (containerd: up to 153
     /// characters) and an interface.
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_./:-]{0,254}";
+
+    public Container(
+            String name,
+            ContainerNames names,
+            Path netns,
+            @Nullable NamespaceId namespace,
+            IpAddress address,
+            String interfaceName) {
+        this(name, names, netns, namespace, address, interfaceName, null);
+    }
 
     public String title() {
         return names.title();
@@ -85,7 +97,11 @@ public record Container(
     }
 
     Container withNames(ContainerNames next) {
-        return new Container(name, next, netns, namespace, address, interfaceName);
+        return new Container(name, next, netns, namespace, address, interfaceName, rule);
+    }
+
+    Container withRule(@Nullable AccessRule next) {
+        return new Container(name, names, netns, namespace, address, interfaceName, next);
     }
 
     /// The name of the host's end of the pair. It uses a hash, because the kernel allows 15 bytes.

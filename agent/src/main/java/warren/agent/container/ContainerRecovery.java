@@ -19,13 +19,15 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.RuntimeBackup;
 import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.StateProblems;
 import warren.cluster.address.AddressPlan;
 import warren.linux.route.Link;
 
-/// Rebuilds a missing or damaged `addresses` or `containers.json` before [Containers] loads them.
+/// Rebuilds a missing or damaged `addresses`, `containers.json` or `rules.json` before [Containers]
+/// loads them.
 ///
 /// The claims come from the node's own record. The containers come from a copy in the runtime
 /// directory, which lives as long as they do: until the host reboots.
@@ -34,24 +36,16 @@ public final class ContainerRecovery {
     private static final int NAMES_SHOWN = 10;
 
     private final StateDirectory directory;
-    private final StateDirectory backup;
+    private final RuntimeBackup backup;
     private final SavedNode node;
     private final RandomGenerator random;
 
     public ContainerRecovery(
             StateDirectory directory, Path runDirectory, SavedNode node, RandomGenerator random) {
         this.directory = directory;
-        this.backup = backupIn(runDirectory);
+        this.backup = RuntimeBackup.in(runDirectory);
         this.node = node;
         this.random = random;
-    }
-
-    private static StateDirectory backupIn(Path runDirectory) {
-        return StateDirectory.open(runDirectory.resolve("backup"));
-    }
-
-    public static void deleteBackup(Path runDirectory) throws IOException {
-        StateDirectory.open(runDirectory).deleteSubdirectory("backup");
     }
 
     /// Rebuilds the files if necessary, and keeps the copy current from now on.
@@ -63,7 +57,13 @@ public final class ContainerRecovery {
         if (containers == null) {
             containers = recoverContainers(kernel.snapshot(), plan);
         }
-        directory.mirror(NodeFiles.CONTAINERS, ContainerFile.encode(containers), backup);
+        directory.mirror(
+                NodeFiles.CONTAINERS, ContainerFile.encode(containers), backup.directory());
+        backup.protect(
+                directory,
+                NodeFiles.RULES,
+                RuleFile::parse,
+                "restart the containers with access rules, which are open until then");
         if (plan == null && (hasClaims() || directory.read(NodeFiles.ADDRESSES) != null)) {
             plan = new AddressPlan(node.cluster().network(), node.identity().id(), random);
             plan.restoreClaims(node.own().content().claims());
@@ -107,7 +107,8 @@ public final class ContainerRecovery {
         boolean missing = directory.read(NodeFiles.CONTAINERS) == null;
         // An older release does not update the copy, so it may have too many or too few entries.
         List<Container> connected =
-                Objects.requireNonNullElse(readable(backup), List.<Container>of()).stream()
+                Objects.requireNonNullElse(readable(backup.directory()), List.<Container>of())
+                        .stream()
                         .filter(it -> names.contains(it.hostInterface()))
                         .toList();
         Set<String> listed =

@@ -55,6 +55,7 @@ public final class Containers {
     private final StateDirectory directory;
     private final ContainerFile file;
     private final Leases leases;
+    private final RuleFile rules;
     private final Attacher attacher;
     private final ClusterId cluster;
     private final OverlayNetwork network;
@@ -75,11 +76,12 @@ public final class Containers {
         this.directory = directory;
         this.file = new ContainerFile(directory);
         this.leases = new Leases(directory, network);
+        this.rules = new RuleFile(directory);
         this.attacher = attacher;
         this.cluster = cluster;
         this.network = network;
         this.plan = loadPlan(network, self, random);
-        file.load().forEach(container -> attached.put(container.name(), container));
+        file.load().forEach(it -> attached.put(it.name(), it.withRule(rules.get(it.name()))));
         matchPlanToContainers();
     }
 
@@ -112,6 +114,23 @@ public final class Containers {
     /// See [AddressPlan#avoid].
     public void avoid(Supplier<List<PendingPeer>> peers) {
         plan.avoid(peers);
+    }
+
+    /// See [AddressPlan#withhold].
+    public void withhold(Supplier<Set<IpAddress>> addresses) {
+        plan.withhold(addresses);
+    }
+
+    /// Sets the rule with which a container will be attached. It lasts as long as the container's
+    /// address.
+    public void setRule(String name, @Nullable AccessRule rule) throws IOException {
+        Container present = attached.get(name);
+        if (present != null && !Objects.equals(present.rule(), rule)) {
+            throw attachedOtherwise(
+                    present,
+                    present.rule() == null ? "without an access rule" : "with another access rule");
+        }
+        rules.set(name, rule);
     }
 
     public Collection<Container> all() {
@@ -380,7 +399,8 @@ public final class Containers {
         return add(new Container(name, names, netns, namespace, address, ifname), mtu);
     }
 
-    private Container add(Container container, int mtu) throws IOException {
+    private Container add(Container bare, int mtu) throws IOException {
+        Container container = bare.withRule(rules.get(bare.name()));
         try {
             createLink(container, mtu);
             attached.put(container.name(), container);
@@ -526,5 +546,6 @@ public final class Containers {
 
     private void savePlan() throws IOException {
         directory.write(NodeFiles.ADDRESSES, plan.toBytes());
+        rules.retain(it -> attached.containsKey(it) || plan.allocations().containsKey(it));
     }
 }

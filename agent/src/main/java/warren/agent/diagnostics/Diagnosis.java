@@ -31,6 +31,7 @@ record Diagnosis(
     /// @param text the path as `warren peers` shows it
     /// @param large whether packets of `mtu` bytes pass
     /// @param container whether the target answers; true if there is none
+    /// @param pinged false if only the target's own node could test it
     /// @param details informational steps
     record Path(
             @Nullable SelectedPath selected,
@@ -38,6 +39,7 @@ record Diagnosis(
             int mtu,
             boolean large,
             boolean container,
+            boolean pinged,
             List<Step> details) {}
 
     Explanation explain() {
@@ -191,7 +193,13 @@ record Diagnosis(
             steps.add(result("tunnel", path.large, packets + " pass", packets + " are lost"));
         }
         if (target != null) {
-            steps.add(answers("container", target, path.container));
+            steps.add(
+                    path.pinged
+                            ? answers("container", target, path.container)
+                            : Step.unknown(
+                                    own.node(),
+                                    "container",
+                                    target + " does not admit a ping from here"));
         }
         return steps;
     }

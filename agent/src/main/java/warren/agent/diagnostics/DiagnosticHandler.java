@@ -31,7 +31,9 @@ record DiagnosticHandler(
         DiagnosticClient client,
         PathExplainer explainer,
         PathPing ping,
-        PathMatrix matrix) {
+        PathMatrix matrix,
+        RuleChecks rules,
+        RuleList ruleList) {
     /// For a request that is forwarded on behalf of another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
@@ -71,6 +73,9 @@ record DiagnosticHandler(
                                     .json();
             case PING -> about == null ? null : ping.ping(about, null).json();
             case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
+            case ACCESS ->
+                    rules.handle(request.node(), Objects.requireNonNullElse(target, "")).json();
+            case RULES -> Message.json(ruleList.handle(Objects.requireNonNullElse(target, "")));
             case KNOCK -> about == null ? null : testJoinPort(about, NO_NAT.equals(target)).json();
         };
     }

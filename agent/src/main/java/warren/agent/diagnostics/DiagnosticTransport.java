@@ -16,9 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
-import warren.agent.host.Loop;
-import warren.agent.host.OverlaySocket;
 import warren.net.IpAddress;
 
 /// Exchanges requests and responses with other members' agents, over UDP inside the tunnel.
@@ -27,14 +26,8 @@ import warren.net.IpAddress;
 /// ```
 /// u8 1 for a request, 2 for its response | u64 number | JSON
 /// ```
-///
-/// The tunnel authenticates the source address, and only an agent can bind this port, so only
-/// agents can send requests.
-final class DiagnosticTransport implements AutoCloseable {
+final class DiagnosticTransport {
     private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
-
-    /// The UDP port on each node's address. Only root may use it: see [Gossip#PORT].
-    static final int PORT = 822;
 
     static final int HEADER = 9;
 
@@ -61,29 +54,18 @@ final class DiagnosticTransport implements AutoCloseable {
     private final Host host;
 
     private final Handler handler;
-    private final Loop loop;
     private final AtomicLong numbers;
     private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
     private final Set<RequestId> inProgress = ConcurrentHashMap.newKeySet();
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
-    private final OverlaySocket socket;
+    private final AgentSocket socket;
 
-    /// @param own this node's address
-    DiagnosticTransport(Host host, IpAddress own, Handler handler) {
+    DiagnosticTransport(Host host, AgentSocket socket, Handler handler) {
         this.host = host;
-        this.socket = new OverlaySocket(host, own, PORT, this::receive);
+        this.socket = socket;
         this.handler = handler;
-        this.loop = host.loop("diagnostics", this::bind);
         this.numbers = new AtomicLong(host.random().nextLong());
-    }
-
-    void start() {
-        loop.start();
-    }
-
-    private long bind(long nowNanos) {
-        return nowNanos
-                + (socket.bind() ? TimeUnit.MINUTES.toNanos(1) : OverlaySocket.REBIND_NANOS);
+        socket.subscribe(this::receive);
     }
 
     /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.
@@ -151,11 +133,5 @@ final class DiagnosticTransport implements AutoCloseable {
             inProgress.remove(id);
             permits.release();
         }
-    }
-
-    @Override
-    public void close() throws IOException {
-        loop.stop(Loop.TIMEOUT);
-        socket.close();
     }
 }

@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import warren.agent.access.Admissions;
 import warren.agent.diagnostics.TargetResolver.Target;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
@@ -16,7 +18,7 @@ import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
+import warren.control.ContainerRule;
 import warren.control.Explanation;
 import warren.control.FastPathStatus;
 import warren.control.MatrixRequest;
@@ -25,16 +27,18 @@ import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PingReport;
+import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
 /// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
 /// Changes nothing. Thread-safe; methods block for some seconds.
-public final class Diagnostics implements AutoCloseable {
+public final class Diagnostics {
     /// For a complete `why` that another node runs.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
-    private final DiagnosticTransport transport;
+    private final RuleChecks rules;
+    private final RuleList ruleList;
     private final DiagnosticClient client;
 
     private final TargetResolver targets;
@@ -57,10 +61,13 @@ public final class Diagnostics implements AutoCloseable {
             Rejoiner rejoiner,
             Supplier<FastPathStatus> fastPath,
             DeviceChecks devices,
+            Supplier<Admissions> admissions,
+            AgentSocket socket,
             int tunnelPort) {
-        IpAddress own = NodeAddress.of(map.get().cluster().id(), map.get().own().id());
-        this.transport = new DiagnosticTransport(host, own, this::handle);
+        var transport = new DiagnosticTransport(host, socket, this::handle);
         this.client = new DiagnosticClient(host, map, paths, transport);
+        this.rules = new RuleChecks(map, names, client, admissions);
+        this.ruleList = new RuleList(host, map, names, client);
         LocalChecks checks = new LocalChecks(host, map, paths, local, devices);
         this.targets =
                 new TargetResolver(
@@ -73,10 +80,13 @@ public final class Diagnostics implements AutoCloseable {
         PeerTester tester = new PeerTester(host, map, gossip, paths, rejoiner, client, tunnelPort);
         this.health = new Health(host, gossip, map, paths, local, tester);
         this.explainer =
-                new PathExplainer(host, map, report, checks, targets, client, tester, health);
+                new PathExplainer(
+                        host, map, report, checks, targets, client, tester, health, rules);
         this.ping = new PathPing(host, map, report, client);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
-        this.handler = new DiagnosticHandler(host, map, checks, client, explainer, ping, matrix);
+        this.handler =
+                new DiagnosticHandler(
+                        host, map, checks, client, explainer, ping, matrix, rules, ruleList);
         this.doctor = new Doctor(host, map, filter, names, client, health, fastPath, devices);
     }
 
@@ -84,13 +94,8 @@ public final class Diagnostics implements AutoCloseable {
         return health;
     }
 
-    public void start() {
-        transport.start();
-    }
-
-    @Override
-    public void close() throws IOException {
-        transport.close();
+    public List<ContainerRule> rules() {
+        return ruleList.collect();
     }
 
     private byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException {
@@ -100,13 +105,24 @@ public final class Diagnostics implements AutoCloseable {
     /// Explains whether one node or container reaches another, and why.
     public Explanation why(WhyRequest request) throws IOException {
         Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
+        TargetResolver.Service service = targets.service(request.to());
+        Target end = targets.find(service.name());
+        Step rule = end == null ? null : rules.check(start, end, service.ports());
+        if (rule == null) {
+            return explainPath(start, service.name());
+        }
+        return rule.isBad()
+                ? RuleChecks.refusal(rule)
+                : RuleChecks.append(explainPath(start, service.name()), rule);
+    }
+
+    private Explanation explainPath(Target start, String to) throws IOException {
         Member node = start.node();
         if (node == null) {
-            return explainer.explain(start.address(), request.to());
+            return explainer.explain(start.address(), to);
         }
         String source = start.address() == null ? "" : start.address().toString();
-        MemberQuestion message =
-                MemberQuestion.about(Ask.WHY, source, targets.portable(request.to()));
+        MemberQuestion message = MemberQuestion.about(Ask.WHY, source, targets.portable(to));
         byte[] response = client.request(node, message, REMOTE_WHY_TIMEOUT);
         if (response != null) {
             Explanation there = Message.read(Explanation.class, response);

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.container.Ports;
 import warren.agent.diagnostics.TargetResolver.Target;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -42,7 +43,8 @@ record PathExplainer(
         TargetResolver targets,
         DiagnosticClient client,
         PeerTester tester,
-        Health health) {
+        Health health,
+        RuleChecks rules) {
     /// A handshake and a ping around the world take less.
     static final Duration PING_TIMEOUT = Duration.ofMillis(800);
 
@@ -151,17 +153,16 @@ record PathExplainer(
         // The IPv6 MTU is at least 1280, whatever the path MTU.
         int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
         AsyncResult<Boolean> large = client.async(() -> client.echoes(peer, size, REQUEST_TIMEOUT));
+        boolean pings = target != null && !isPingRefused(source, peer, target);
         AsyncResult<Boolean> container =
-                client.async(() -> target == null || reaches(source, target));
+                client.async(() -> target == null || (pings && reaches(source, target)));
         PeerEvidence evidence = tester.test(health.silentPeer(peer), target);
         AsyncResult.await(host, List.of(large, container), REQUEST_TIMEOUT);
         boolean reached = isTrue(container);
         if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
-            // This node itself cannot reach an isolated network. Otherwise try again: an agent may
-            // have just repaired a firewall, and the peer has now counted any drops.
-            reached =
-                    (sender(source) == null && !network(target).isCommon())
-                            || reaches(source, target);
+            // Try again: an agent may have just repaired a firewall, and the peer has now counted
+            // any drops.
+            reached = !pings || reaches(source, target);
             evidence = tester.test(evidence.silentPeer(), target);
         }
         // The first large packet may have been lost by chance, or sent before the handshake.
@@ -181,6 +182,7 @@ record PathExplainer(
                         mtu,
                         passesLarge,
                         reached,
+                        pings,
                         details(peer, summary));
         Explanation result =
                 new Diagnosis(side, evidence, assessment, Objects.toString(target, null), path)
@@ -188,6 +190,22 @@ record PathExplainer(
         return source != null && map.get().device(source) != null
                 ? requireConnected(result, side)
                 : result;
+    }
+
+    /// Whether the target is not meant to answer a ping. Its own node's checks then have to
+    /// suffice.
+    private boolean isPingRefused(@Nullable IpAddress source, Member peer, IpAddress target)
+            throws IOException {
+        boolean fromNode = sender(source) == null;
+        if (fromNode && !network(target).isCommon()) {
+            return true;
+        }
+        Step rule =
+                rules.check(
+                        new Target(null, fromNode ? null : source),
+                        new Target(peer, target),
+                        Ports.PING);
+        return rule != null && rule.isBad();
     }
 
     /// No test starts on a device, so a path from it works only if its gateway finds no problem.

@@ -2,9 +2,14 @@
 package warren.agent.diagnostics;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Ports;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
@@ -29,6 +34,11 @@ record TargetResolver(
     /// length.
     private static final int LONGEST_ADDRESS = 45;
 
+    private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[0-9]+)(/.*)?");
+
+    /// A destination, and the port that the user asks about.
+    record Service(String name, Ports ports) {}
+
     /// One end of a path.
     ///
     /// @param node null for this node
@@ -46,6 +56,32 @@ record TargetResolver(
             }
         }
         throw notFound(wanted);
+    }
+
+    /// Null if [#resolve] fails.
+    @Nullable Target find(String wanted) {
+        try {
+            return resolve(wanted);
+        } catch (RefusedException _) {
+            return null;
+        }
+    }
+
+    /// Splits `NAME:PORT[/udp]`, unless all of it is a name. The default protocol is TCP.
+    Service service(String wanted) throws RefusedException {
+        Matcher parts = WITH_PORT.matcher(wanted);
+        if (!parts.matches() || find(wanted) != null) {
+            return new Service(wanted, Ports.ALL);
+        }
+        String protocol =
+                Objects.requireNonNullElse(parts.group(4), "/tcp").toLowerCase(Locale.ROOT);
+        try {
+            return new Service(
+                    Objects.requireNonNullElse(parts.group(1), parts.group(2)),
+                    Ports.parse(parts.group(3) + protocol));
+        } catch (IllegalArgumentException _) {
+            throw Refusal.of("invalid port in " + wanted, "write NAME:PORT or NAME:PORT/udp");
+        }
     }
 
     private @Nullable Target lookUp(String wanted) throws RefusedException {
@@ -86,12 +122,8 @@ record TargetResolver(
 
     /// Translates a target into a form that means the same on every node.
     String portable(String wanted) {
-        try {
-            IpAddress address = resolve(wanted).address();
-            return address == null ? wanted : address.toString();
-        } catch (RefusedException _) {
-            return wanted; // the other node may know it
-        }
+        Target target = find(wanted); // if not, the other node may know it
+        return target == null ? wanted : Objects.toString(target.address(), wanted);
     }
 
     private static @Nullable IpAddress parse(String text) {

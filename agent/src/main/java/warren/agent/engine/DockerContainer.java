@@ -9,8 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import warren.agent.container.AccessRule;
 
-/// The parts of `docker inspect` that determine a container's DNS names.
+/// The parts of `docker inspect` that determine a container's DNS names and access rules.
 record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
@@ -20,12 +21,14 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
     /// @param key see [DockerPlugin#key]
     /// @param names all DNS names, starting with the container's name
     /// @param links link targets by alias
+    /// @param wantsRule whether its options have an access rule
     record Endpoint(
             String key,
             String networkId,
             String network,
             List<String> names,
-            Map<String, String> links) {}
+            Map<String, String> links,
+            boolean wantsRule) {}
 
     static DockerContainer parse(JsonNode inspect) {
         String name = baseName(inspect.path("Name").stringValue(""));
@@ -41,7 +44,8 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
                                 endpoint.path("NetworkID").stringValue(""),
                                 network.getKey(),
                                 names(name, endpoint),
-                                links(endpoint)));
+                                links(endpoint),
+                                endpoint.path("DriverOpts").has(AccessRule.OPTION)));
             }
         }
         return new DockerContainer(

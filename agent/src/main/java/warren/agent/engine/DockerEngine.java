@@ -148,6 +148,11 @@ public final class DockerEngine implements AutoCloseable {
         return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
     }
 
+    public List<Finding> ignoredRules(List<Container> attached) {
+        Driver now = driver;
+        return now == null ? List.of() : now.watch.ignoredRules(attached);
+    }
+
     /// Without its marker file the Docker driver is not served. Docker's containers stay connected,
     /// but cannot be restarted.
     public List<Finding> markerProblems(List<Container> attached) {

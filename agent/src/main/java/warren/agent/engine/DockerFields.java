@@ -10,6 +10,7 @@ import tools.jackson.core.filter.TokenFilter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
+import warren.agent.container.AccessRule;
 
 /// Selects the fields of Docker's responses that the agent uses. All others are skipped without
 /// buffering, because an image's labels and commands can have any size.
@@ -21,6 +22,8 @@ final class DockerFields extends TokenFilter {
                     "Aliases",
                     "Config",
                     "Driver",
+                    "DriverOpts",
+                    AccessRule.OPTION,
                     "EndpointID",
                     "Error",
                     "HostConfig",

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.ContainerNames;
 
@@ -93,6 +94,15 @@ final class DockerInventory {
                     }
                 });
         return names;
+    }
+
+    /// The keys of the endpoints whose options have an access rule.
+    Set<String> wantingRules() {
+        return containers.values().stream()
+                .flatMap(it -> it.endpoints().stream())
+                .filter(DockerContainer.Endpoint::wantsRule)
+                .map(DockerContainer.Endpoint::key)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private void inspect(String id) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.firewall.PublishedPortRules;
 import warren.agent.kernel.NodeNetwork;
@@ -164,14 +165,21 @@ final class DockerPlugin {
                     "--gateway is not supported: Warren uses a link-local gateway on each node");
         }
         ContainerNetwork network = network(pool);
+        String name = options.path("com.docker.network.endpoint.name").stringValue("");
         IpAddress address;
         if (wanted.isEmpty()) {
-            String name = options.path("com.docker.network.endpoint.name").stringValue("");
             address =
                     attachments.reservePreferred(
                             key, network, leases.match(name, attachments.leases(network)));
         } else {
-            address = attachments.reserve(key, network.wish(IpPrefix.parse(wanted).address()));
+            IpAddress fixed = IpPrefix.parse(wanted).address();
+            // Its aliases are unknown until it runs, so only the address's last container may skip
+            // the wait.
+            if (attachments.isGranted(fixed)
+                    && !leases.match(name, attachments.leases(network)).contains(fixed)) {
+                attachments.awaitRecall(fixed, null);
+            }
+            address = attachments.reserve(key, network.wish(fixed));
         }
         return "{\"Address\":\"%s/32\",\"Data\":{}}".formatted(address);
     }
@@ -199,6 +207,12 @@ final class DockerPlugin {
 
     /// Rejects networks whose addresses Warren does not assign: no other node could reach them.
     private String createNetwork(JsonNode request) {
+        if (AccessRule.fromOptions(request.at("/Options/com.docker.network.generic")) != null) {
+            throw new IllegalArgumentException(
+                    AccessRule.OPTION
+                            + " is an option of a container's connection, not of a network; in Compose, put driver_opts under the service's networks");
+        }
+
         for (JsonNode pool : request.path("IPv4Data")) {
             if (!pool.path("AuxAddresses").isEmpty()) {
                 throw new IllegalArgumentException(
@@ -223,7 +237,7 @@ final class DockerPlugin {
         if (key == null) {
             throw new IllegalArgumentException("no address is reserved as " + address);
         }
-        attachments.rename(key, endpoint(request));
+        attachments.assign(key, endpoint(request), AccessRule.fromOptions(request.path("Options")));
         Map<String, String> assigned = new LinkedHashMap<>();
         // Docker rejects a MAC address from the driver if the user has chosen one.
         if (wanted.path("MacAddress").stringValue("").isEmpty()) {

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -14,9 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.host.Loop;
+import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;
+import warren.control.Finding;
 
 /// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
 /// [#run] is confined to the loop; the other methods are thread-safe.
@@ -48,6 +52,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private long consistentNanos;
     private boolean consistent;
     private boolean networksFailed;
+    private volatile Set<String> wantingRules = Set.of();
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -88,6 +93,21 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     /// Thread-safe.
     boolean isDockerStopped() {
         return subscription.isDockerStopped();
+    }
+
+    /// Reports containers that run without the rule in their options, because an older version
+    /// attached them or `rules.json` was lost.
+    List<Finding> ignoredRules(List<Container> attached) {
+        return attached.stream()
+                .filter(it -> it.rule() == null && wantingRules.contains(it.name()))
+                .map(
+                        it ->
+                                ProblemCode.RULE_IGNORED.of(
+                                        "container "
+                                                + it.title()
+                                                + " is open to its network, because it was attached without its access rule",
+                                        "restart it"))
+                .toList();
     }
 
     private void post(Runnable task) {
@@ -133,6 +153,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private boolean publishNames() throws IOException {
         Set<String> held = held(attachments);
         Map<String, ContainerNames> names = inventory.names(held);
+        wantingRules = inventory.wantingRules();
         attachments.setNames(names);
         return names.size() == held.size();
     }

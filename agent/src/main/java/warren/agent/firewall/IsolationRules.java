@@ -35,16 +35,20 @@ final class IsolationRules {
     }
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
-    /// a way around isolation. Only connections to published ports cross between the bridge and the
+    /// a way around isolation or access rules. Only connections to published ports cross between
+    /// the bridge and the
     /// overlay. An interface on which Warren enabled forwarding (`borrowed`) forwards no other new
     /// traffic.
     static void addForwarding(
-            NftScript script, NftRuleset.Isolation isolation, List<String> borrowed) {
+            NftScript script,
+            NftRuleset.Isolation isolation,
+            List<String> borrowed,
+            boolean accessRules) {
         script.add(
                 Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
         // Two rules, because `ct status` never matches a packet without a conntrack entry.
         script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
-        if (!isolation.here().isEmpty()) {
+        if (accessRules || !isolation.here().isEmpty()) {
             addNetworks(script, isolation);
         }
         if (!borrowed.isEmpty()) {

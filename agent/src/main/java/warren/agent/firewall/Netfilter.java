@@ -4,6 +4,7 @@ package warren.agent.firewall;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class Netfilter implements PacketFilter {
     private final HostFirewall firewall = new HostFirewall();
     private final DropMonitor monitor = new DropMonitor();
     private List<String> nodeRules = List.of();
+    private final InheritedFlows inherited = new InheritedFlows();
 
     /// As of a generation of nftables; null if they are unknown.
     private @Nullable List<String> forwardChains;
@@ -46,6 +48,7 @@ public final class Netfilter implements PacketFilter {
         if (table.set(wanted)) {
             firewall.invalidate();
         }
+        inherited.forget(wanted);
         monitor.watch(wanted, table.generation(), table.countingSince());
         nodeRules = HostFirewall.nodeRules(wanted.nodes());
     }
@@ -81,6 +84,11 @@ public final class Netfilter implements PacketFilter {
     @Override
     public List<Finding> drops() {
         return monitor.findings(System.nanoTime());
+    }
+
+    @Override
+    public Map<String, Long> refused(List<String> links) {
+        return table.refused(links);
     }
 
     @Override

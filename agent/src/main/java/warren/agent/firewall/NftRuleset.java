@@ -36,7 +36,8 @@ public record NftRuleset(
         List<VxlanSender> vxlanSenders,
         Isolation isolation,
         List<Integer> served,
-        Devices devices) {
+        Devices devices,
+        AccessFilters access) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = 51820;
 
@@ -59,6 +60,23 @@ public record NftRuleset(
     public record VxlanSender(IpAddress address, List<IpPrefix> prefixes) {
         public VxlanSender {
             prefixes = List.copyOf(prefixes);
+        }
+
+        /// Splits the prefixes that contain `source` so that none does.
+        public VxlanSender without(IpAddress source) {
+            List<IpPrefix> rest = new ArrayList<>(prefixes);
+            for (IpPrefix prefix : prefixes) {
+                if (prefix.contains(source)) {
+                    rest.remove(prefix);
+                    for (int length = prefix.length() + 1; length <= 32; length++) {
+                        rest.add(
+                                new IpPrefix(
+                                        IpAddress.v4((int) source.low() ^ (1 << (32 - length))),
+                                        length));
+                    }
+                }
+            }
+            return new VxlanSender(address, rest);
         }
     }
 
@@ -111,6 +129,11 @@ public record NftRuleset(
     ///
     /// @param missing the features that the kernel lacks
     public String text(Set<NftFeature> missing) {
+        return text(missing, Map.of());
+    }
+
+    /// @param refused see [RefusedPackets]
+    String text(Set<NftFeature> missing, Map<String, Long> refused) {
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
         boolean fib = !missing.contains(NftFeature.FIB);
@@ -118,14 +141,18 @@ public record NftRuleset(
         boolean nat = !missing.contains(NftFeature.MASQUERADE);
         List<VxlanSender> senders = fib ? vxlanSenders : List.of();
         NftScript script = new NftScript(variables(missing));
+        AccessChains rules =
+                new AccessChains(script, access, overlay.getLast(), !senders.isEmpty());
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
+        rules.addQuarantine();
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
             ProbeRules.addOutgoing(script, ports);
         }
-        IsolationRules.addForwarding(script, isolation, borrowed);
+        IsolationRules.addForwarding(script, isolation, borrowed, !access.targets().isEmpty());
+        rules.addFilters(counted ? refused : null);
         if (counted) {
             CounterPair.addUnderlay(script, senders, devices);
         }
@@ -166,7 +193,8 @@ public record NftRuleset(
                         vxlanSenders,
                         isolation,
                         served,
-                        devices);
+                        devices,
+                        access);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || added.isEmpty() || loaded.containers.isEmpty()) {
             return null;
@@ -206,6 +234,9 @@ public record NftRuleset(
         all.add("vxlan " + senders.sorted().toList());
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
         devices.all.forEach(it -> all.add("device " + it.address + " " + it.expires));
+        if (!access.equals(AccessFilters.NONE)) {
+            all.add("access " + access.digest());
+        }
         borrowed.forEach(link -> all.add("borrowed " + link));
         isolation.here.forEach(network -> all.add("isolated " + network));
         return all;

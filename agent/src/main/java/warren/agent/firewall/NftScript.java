@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -10,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.kernel.HostNetwork;
+import warren.net.IpAddress;
 
 /// Builds the text of the table in the syntax that every nft since 0.9.8 accepts.
 ///
@@ -48,6 +51,9 @@ final class NftScript {
     static final String DELETE =
             "table inet %1$s\ndelete table inet %1$s\n".formatted(NftRuleset.TABLE);
 
+    /// The branching factor of the search tree. The kernel limits the nesting of chains to 16.
+    private static final int FAN_OUT = 4;
+
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
     private final Map<String, String> variables;
@@ -69,6 +75,37 @@ final class NftScript {
 
     void counter(String name) {
         declarations.append("\tcounter ").append(name).append(" { }\n");
+    }
+
+    void counter(String name, long packets) {
+        declarations.append("\tcounter " + name + " { packets " + packets + " bytes 0; }\n");
+    }
+
+    /// Adds a search tree that goes to the chain for a packet's address, in place of a verdict map.
+    ///
+    /// @param root also starts the names of the tree's other chains
+    /// @param field such as `ip saddr`
+    /// @param chains not empty; the addresses differ only in their low 32 bits
+    /// @param otherwise the verdict for any other address
+    void search(String root, String field, Map<IpAddress, String> chains, String otherwise) {
+        List<IpAddress> sorted =
+                chains.keySet().stream().sorted(Comparator.comparingLong(IpAddress::low)).toList();
+        int size = Math.ceilDiv(sorted.size(), FAN_OUT);
+        for (int from = 0; from < sorted.size(); from += size) {
+            List<IpAddress> part = sorted.subList(from, Math.min(from + size, sorted.size()));
+            if (part.size() == 1) {
+                add(root, field + " " + part.getFirst() + " goto " + chains.get(part.getFirst()));
+            } else {
+                String branch = root + (from / size);
+                add(root, field + " <= " + part.getLast() + " goto " + branch);
+                search(
+                        branch,
+                        field,
+                        part.stream().collect(Collectors.toMap(it -> it, chains::get)),
+                        otherwise);
+            }
+        }
+        add(root, otherwise);
     }
 
     /// @param type with its keyword, `type` or `typeof`

@@ -8,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.netfilter.Nftables;
@@ -17,7 +18,7 @@ import warren.net.IpPrefix;
 /// Keeps the table `inet warren` loaded. It runs `nft` only when the rules change or another
 /// program changes anything in nftables; the reload also resets the [CounterPair]s. A new
 /// container only extends sets. Confined to the reconcile loop, except for [#checkSupport],
-/// [#missing] and [#rejection].
+/// [#missing], [#refused] and [#rejection].
 final class NftTable implements AutoCloseable {
     private static final Logger LOG = System.getLogger(NftTable.class.getName());
 
@@ -35,10 +36,12 @@ final class NftTable implements AutoCloseable {
                     List.of(),
                     NftRuleset.Isolation.NONE,
                     List.of(),
-                    NftRuleset.Devices.NONE);
+                    NftRuleset.Devices.NONE,
+                    AccessFilters.NONE);
 
     private final Nft nft;
     private final Path file;
+    private final RefusedPackets refused = new RefusedPackets();
     private @Nullable Nftables nftables;
 
     /// What the kernel held at `generation`; null if that is unknown.
@@ -98,7 +101,9 @@ final class NftTable implements AutoCloseable {
         if (current == null || !missing.isEmpty()) { // a module may have been installed since
             missing = NftFeature.findMissing(nft);
         }
-        apply(wanted, wanted.text(missing), nftables().generation());
+        List<String> links =
+                wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
+        apply(wanted, wanted.text(missing, refused(links)), nftables().generation());
         countingSince = generation;
     }
 
@@ -159,6 +164,10 @@ final class NftTable implements AutoCloseable {
     /// The generation of nftables at which the table was last loaded or verified.
     int generation() {
         return generation;
+    }
+
+    Map<String, Long> refused(List<String> links) {
+        return missing.contains(NftFeature.NAMED_COUNTERS) ? Map.of() : refused.read(links);
     }
 
     int countingSince() {

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
@@ -49,6 +50,11 @@ public interface PacketFilter extends AutoCloseable {
 
     /// Reports required traffic that this host's packet filters drop. Called on any thread.
     List<Finding> drops();
+
+    /// The packets that access rules have refused, by link. Called on any thread.
+    ///
+    /// @param links those of all containers with a rule
+    Map<String, Long> refused(List<String> links);
 
     /// The [#drops], and the lack of NAT. Called on any thread.
     default List<Finding> problems() {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.VxlanDevice;
 import warren.net.IpAddress;
@@ -21,9 +22,6 @@ import warren.net.IpPrefix;
 /// Each sender has a chain, because nft before 1.0.3 cannot put raw payload into a concatenation.
 /// A search tree of chains leads to it, because [NftScript] has no maps.
 final class VxlanRules {
-    /// The branching factor of the search tree. The kernel limits the nesting of chains to 16.
-    private static final int FAN_OUT = 4;
-
     private VxlanRules() {}
 
     static void add(NftScript script, int vni, List<NftRuleset.VxlanSender> senders) {
@@ -47,7 +45,11 @@ final class VxlanRules {
                 udp sport < 1024 fib saddr . iif oif exists goto wr_senders_
                 goto wr_vxlan_forged
                 """);
-        addSearch(script, "wr_senders_", List.copyOf(owned.keySet()));
+        script.search(
+                "wr_senders_",
+                "ip saddr",
+                owned.keySet().stream().collect(Collectors.toMap(it -> it, VxlanRules::chain)),
+                "goto wr_vxlan_forged");
         owned.forEach((address, prefixes) -> addSender(script, address, prefixes));
         script.add("wr_vxlan_forged", "$drop");
         script.add(
@@ -60,22 +62,6 @@ final class VxlanRules {
                 ip6 saddr $overlay6 ip6 daddr $overlay6 accept
                 $drop
                 """);
-    }
-
-    private static void addSearch(NftScript script, String chain, List<IpAddress> sorted) {
-        int size = Math.ceilDiv(sorted.size(), FAN_OUT);
-        for (int from = 0; from < sorted.size(); from += size) {
-            List<IpAddress> part = sorted.subList(from, Math.min(from + size, sorted.size()));
-            if (part.size() == 1) {
-                script.add(
-                        chain, "ip saddr " + part.getFirst() + " goto " + chain(part.getFirst()));
-            } else {
-                String branch = chain + (from / size);
-                script.add(chain, "ip saddr <= " + part.getLast() + " goto " + branch);
-                addSearch(script, branch, part);
-            }
-        }
-        script.add(chain, "goto wr_vxlan_forged");
     }
 
     private static void addSender(NftScript script, IpAddress address, List<IpPrefix> prefixes) {

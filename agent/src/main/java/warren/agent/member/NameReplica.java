@@ -36,6 +36,7 @@ public final class NameReplica {
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
     private volatile int omitted;
     private volatile boolean current;
+    private volatile Runnable listener = () -> {};
 
     NameReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
         this.host = host;
@@ -54,6 +55,11 @@ public final class NameReplica {
     /// after eight seconds if none answers. Read it before [#all].
     public boolean isCurrent() {
         return current;
+    }
+
+    /// @param changed runs on the gossip loop after [#all] has changed, and must not block
+    public void onChange(Runnable changed) {
+        listener = changed;
     }
 
     /// How many of this node's names gossip has no room for.
@@ -112,6 +118,7 @@ public final class NameReplica {
         if (outdated) {
             outdated = false;
             names = Map.copyOf(gossip.names());
+            listener.run();
         }
         current = gossip.areNamesCurrent();
     }

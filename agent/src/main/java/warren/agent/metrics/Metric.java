@@ -16,6 +16,8 @@ public enum Metric {
     WARREN_PATHS("Peers by path: direct, relayed, vxlan or none", "kind"),
     WARREN_CONTAINERS("Containers attached to this node"),
     WARREN_DEVICES("Devices whose gateway is this node"),
+    WARREN_REFUSED_PACKETS_TOTAL(
+            "Packets that the container's access rule refused", "container", "address"),
     WARREN_ADDRESSES_USED("IPv4 addresses in use on this node"),
     WARREN_ADDRESSES_OWNED("IPv4 addresses in this node's blocks"),
     WARREN_NETWORK_ADDRESSES("IPv4 addresses in the default network"),

@@ -9,12 +9,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.diagnostics.AddressTable;
 import warren.agent.diagnostics.Health;
 import warren.agent.diagnostics.PeerSummary;
 import warren.agent.diagnostics.StatusReport;
+import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.ByteCounts;
@@ -44,12 +46,14 @@ public record NodeMetrics(
         boolean perPeer,
         PathTraffic traffic,
         Loop.Work<ByteCounts> fastPathBytes,
-        DeviceSessions sessions) {
+        DeviceSessions sessions,
+        PacketFilter filter) {
     public synchronized Scrape scrape() throws IOException {
         Scrape scrape = new Scrape(true, health.assessWithoutWaiting().findings());
         AddressReport addresses = new AddressTable(map.get()).report(false);
         List<PeerSummary> peers = report.recentPeers();
         addNode(scrape);
+        addRefused(scrape);
         addAddresses(scrape, addresses);
         addTraffic(scrape, peers);
         Map<NodeId, Long> latencies = Map.of();
@@ -83,6 +87,23 @@ public record NodeMetrics(
         scrape.add(Metric.WARREN_CONTAINERS, map.get().local().containers().size());
         scrape.add(Metric.WARREN_DEVICES, map.get().local().devices().size());
         scrape.addAll(Metric.WARREN_DNS_QUERIES_TOTAL, names.queries());
+    }
+
+    private void addRefused(Scrape scrape) {
+        List<Container> all =
+                map.get().local().containers().stream().filter(it -> it.rule() != null).toList();
+        Map<String, Long> refused =
+                filter.refused(all.stream().map(Container::hostInterface).toList());
+        for (Container container : all) {
+            Long packets = refused.get(container.hostInterface());
+            if (packets != null && !container.isUnnamed()) {
+                scrape.add(
+                        Metric.WARREN_REFUSED_PACKETS_TOTAL,
+                        packets,
+                        container.title(),
+                        container.address().toString());
+            }
+        }
     }
 
     private void addDevice(Scrape scrape, Device device) {

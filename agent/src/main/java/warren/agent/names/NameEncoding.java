@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
 import warren.agent.container.NameHash;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
@@ -24,6 +24,9 @@ final class NameEncoding {
     static final String STARTING = "starting" + RESERVED;
 
     static final String UNHEALTHY = "unhealthy" + RESERVED;
+
+    /// The container has an access rule.
+    static final String PROTECTED = "rule" + RESERVED;
     /// Marks a container whose only name is that of its node.
     static final String NOT_THE_NODE = "container" + RESERVED;
 
@@ -43,20 +46,27 @@ final class NameEncoding {
 
     static List<NamedAddress> encode(Container container) {
         String title = NamedAddress.ofTitle(container.title());
-        List<String> names =
-                Stream.concat(Stream.of(title), container.names().aliases().stream())
-                        .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
-                        .filter(DnsQuery::isName)
-                        .map(NameEncoding::key)
-                        .distinct()
-                        .collect(Collectors.toCollection(ArrayList::new));
+        List<String> names = new ArrayList<>(keys(container.names()));
         if (names.contains(title) && !title.equals(title(names))) {
             names.add(titleMarker(title));
+        }
+        if (container.rule() != null) {
+            names.add(PROTECTED);
         }
         if (!container.names().healthy()) {
             names.add(UNHEALTHY);
         }
         return names.stream().map(name -> new NamedAddress(name, container.address())).toList();
+    }
+
+    /// The [#key]s of a container's name and aliases.
+    static List<String> keys(ContainerNames names) {
+        return Stream.concat(Stream.of(names.title()), names.aliases().stream())
+                .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
+                .filter(DnsQuery::isName)
+                .map(NameEncoding::key)
+                .distinct()
+                .toList();
     }
 
     /// Whether to give this name up first when a node has more than gossip carries.

@@ -161,6 +161,14 @@ final class NameTable {
         return found.stream().map(Entry::address).toList();
     }
 
+    /// The containers and devices with a [NameEncoding#key], whatever their health.
+    synchronized List<IpAddress> all(String key, Predicate<ContainerNetwork> networks) {
+        return entries(key).stream()
+                .filter(it -> counts(it, networks) && !isNode(it, key))
+                .map(Entry::address)
+                .toList();
+    }
+
     private boolean isLocal(Entry entry) {
         return entry.node.id.equals(map.own().id());
     }

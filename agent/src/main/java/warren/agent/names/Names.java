@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import warren.agent.config.Ipv6Answers;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsListeners;
@@ -119,6 +120,22 @@ public final class Names implements AutoCloseable {
     /// The addresses of the containers with a name, or else of the nodes; local ones first.
     public List<IpAddress> find(String name) {
         return directory.table().find(NamedAddress.ofTitle(name), _ -> true, true);
+    }
+
+    /// The containers and devices that an entry of an access rule names, according to gossip.
+    ///
+    /// @param key see [ClientNames#key]
+    public List<IpAddress> clients(String key, ContainerNetwork network) {
+        return directory.table().all(key, network::equals);
+    }
+
+    /// The containers of all nodes that have an access rule.
+    public List<IpAddress> withRules() {
+        return directory.table().all(NameEncoding.PROTECTED, _ -> true);
+    }
+
+    public @Nullable String nameOf(IpAddress address) {
+        return directory.table().nameOf(address);
     }
 
     /// Whether a container, device or node on that network has the name.

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
-import warren.agent.container.ContainerRecovery;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.Change;
@@ -22,6 +21,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.RuntimeBackup;
 import warren.agent.store.StateProblems;
 import warren.control.Finding;
 import warren.linux.route.Link;
@@ -89,7 +89,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         try (PacketFilter filter = host.openFilter(config.runDirectory())) {
             filter.remove();
         }
-        ContainerRecovery.deleteBackup(config.runDirectory());
+        RuntimeBackup.delete(config.runDirectory());
     }
 
     /// Makes sure that after a failure this machine is not a node, even when the agent restarts.

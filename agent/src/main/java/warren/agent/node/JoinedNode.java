@@ -83,7 +83,7 @@ final class JoinedNode implements AutoCloseable {
             throw e;
         }
         components.reconciler.start();
-        components.diagnostics.start();
+        components.socket.start();
         try {
             components.docker.start();
         } catch (IOException e) { // the node runs without it
@@ -121,7 +121,7 @@ final class JoinedNode implements AutoCloseable {
                 Closeable _ = components.reconciler::stop;
                 Closeable _ = events;
                 components.joinServer;
-                components.diagnostics;
+                components.socket;
                 components.docker) {
             LOG.log(Level.DEBUG, "stopping the node");
         }

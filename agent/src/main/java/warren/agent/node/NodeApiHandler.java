@@ -9,6 +9,7 @@ import warren.agent.api.InvitationApi;
 import warren.agent.api.NetworkApi;
 import warren.agent.api.NodeApi;
 import warren.agent.cni.CniEngine;
+import warren.agent.container.AccessRule;
 import warren.agent.diagnostics.AddressTable;
 import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.NodeLookup;
@@ -34,6 +35,7 @@ import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
+import warren.control.ContainerRule;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
 import warren.control.DockerNetwork;
@@ -49,6 +51,7 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.PingReport;
+import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
 import warren.control.SecretStatus;
 import warren.control.Token;
@@ -230,7 +233,23 @@ record NodeApiHandler(
 
     @Override
     public Attachment attach(AttachRequest request) throws IOException {
-        return attachments.attach(request);
+        return attachments.attach(request, null);
+    }
+
+    @Override
+    public Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
+        AccessRule rule;
+        try {
+            rule = AccessRule.parse(request.allow());
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of(String.valueOf(e.getMessage()), null);
+        }
+        return attachments.attach(request.container(), rule);
+    }
+
+    @Override
+    public List<ContainerRule> rules() {
+        return diagnostics.rules();
     }
 
     @Override

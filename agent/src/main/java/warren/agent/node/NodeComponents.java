@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import warren.agent.access.AccessControl;
+import warren.agent.access.GrantExchange;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.ServiceSettings;
@@ -28,6 +30,7 @@ import warren.agent.diagnostics.VersionReport;
 import warren.agent.engine.DockerEngine;
 import warren.agent.engine.NamedNetworks;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
 import warren.agent.invitation.Invitations;
 import warren.agent.kernel.Kernel;
@@ -57,6 +60,7 @@ import warren.agent.reconcile.TrustedSubnets;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.reconcile.VxlanStep;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.RuntimeBackup;
 import warren.agent.store.SavedNode;
 import warren.agent.store.SettingsFile;
 import warren.agent.tunnel.KeyOwners;
@@ -99,6 +103,7 @@ final class NodeComponents {
     final StatusReport report;
     final LocalHealth health;
     final Diagnostics diagnostics;
+    final AgentSocket socket;
     final NodeMetrics metrics;
     final NodeApiHandler api;
     final RepeatedJoin repeatedJoin;
@@ -109,6 +114,7 @@ final class NodeComponents {
     private final NamedNetworks networks;
     private final RouteHealth routes;
     private final GatewayStep gateway;
+    private final GrantExchange grants;
 
     NodeComponents(
             Host host,
@@ -139,11 +145,18 @@ final class NodeComponents {
                         cluster.network(),
                         self,
                         host.random());
+        var access =
+                new AccessControl(
+                        files.directory(),
+                        RuntimeBackup.in(config.runDirectory()),
+                        self,
+                        host.random());
         keyOwners = new KeyOwners(files);
         settings = new SettingsFile(files, node.settings());
         gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
         containers.avoid(gossip::pendingPeers);
         map = new LiveMap(cluster, gossip::view);
+        containers.withhold(() -> access.granted(map.get()));
         KeyNotices notices =
                 new KeyNotices(node.identity(), host.random(), gossip::learn, this::wake);
         Path relay = config.runDirectory().resolve("relay");
@@ -157,6 +170,8 @@ final class NodeComponents {
                         services.keyRotation().orElse(null));
         filter = host.openFilter(config.runDirectory());
         names = new Names(host, map, gossip, services.dnsIpv6());
+        socket = new AgentSocket(host, NodeAddress.of(cluster.id(), self));
+        grants = new GrantExchange(access, map, names, socket, host.random());
 
         var trusted = new TrustedSubnets(config.trusted(), cluster.network().prefix(), settings);
         var containerStep = new ContainerStep(containers, map, names);
@@ -171,7 +186,8 @@ final class NodeComponents {
                         host.tunnel(),
                         () -> paths.ports(port),
                         config.served(),
-                        services.devicePort());
+                        services.devicePort(),
+                        access);
         var devices = new Devices(files.directory(), containers, self, host.random());
         var sessions = new DeviceSessions();
         gateway = new GatewayStep(host, kernel, map, devices, sessions, services.devicePort());
@@ -192,9 +208,12 @@ final class NodeComponents {
                         tunnel,
                         gateway,
                         new KernelStep(kernel, vxlan),
-                        fastPath);
+                        fastPath,
+                        grants);
+        socket.subscribe(reconciler::receive);
+        gossip.names().onChange(reconciler::namesChanged);
 
-        attachments = new Attachments(host, map, containerStep, reconciler);
+        attachments = new Attachments(host, map, containerStep, reconciler, access);
         docker =
                 new DockerEngine(
                         host,
@@ -252,6 +271,8 @@ final class NodeComponents {
                         fastPath::status,
                         new DeviceChecks(
                                 host, sessions, reconciler::observeDevices, services.devicePort()),
+                        access::inForce,
+                        socket,
                         port);
         metrics =
                 new NodeMetrics(
@@ -265,7 +286,8 @@ final class NodeComponents {
                         services.metricsPerPeer(),
                         new PathTraffic(),
                         fastPath::vxlanBytes,
-                        sessions);
+                        sessions,
+                        filter);
         var endpoints = new NodeEndpoints(gossip, reconciler, settings, cluster, port);
         api =
                 new NodeApiHandler(
@@ -331,6 +353,8 @@ final class NodeComponents {
         health.add(Check.CONTAINERS, networks::problems);
         health.add(Check.CONTAINERS, names::problems);
         health.add(Check.CONTAINERS, gateway::problems);
+        health.add(Check.CONTAINERS, grants::problems);
+        health.add(Check.CONTAINERS, () -> docker.ignoredRules(containers()));
     }
 
     /// A failed pass also explains why gossip cannot listen.

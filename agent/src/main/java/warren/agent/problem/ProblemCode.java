@@ -96,6 +96,12 @@ public enum ProblemCode {
     NETWORK_CONFLICT(Impact.OTHER),
     NETWORKS_ISOLATED(Impact.OTHER),
 
+    // Access rules
+    ACCESS_DENIED(Impact.OTHER),
+    ADDRESS_QUARANTINED(Impact.OTHER),
+    RULE_IGNORED(Impact.OTHER),
+    RULE_INCOMPLETE(Impact.OTHER),
+
     // Devices
     DEVICE_UNREACHABLE(Impact.OTHER),
     DEVICES_FAILED(Impact.OTHER),

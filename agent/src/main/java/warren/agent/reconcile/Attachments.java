@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.access.AccessControl;
+import warren.agent.container.AccessRule;
 import warren.agent.container.AddressUse;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
@@ -29,6 +31,7 @@ import warren.cluster.node.Member;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.Finding;
+import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -48,28 +51,40 @@ public final class Attachments {
     /// callers wait for the loop.
     private static final int DETACH_BATCH = 64;
 
+    /// A running node gives a grant back well within this time.
+    private static final Duration RECALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+
     private final Host host;
     private final LiveMap map;
     private final ContainerStep step;
     private final Containers containers;
     private final Reconciler reconciler;
+    private final AccessControl access;
 
-    public Attachments(Host host, LiveMap map, ContainerStep step, Reconciler reconciler) {
+    public Attachments(
+            Host host,
+            LiveMap map,
+            ContainerStep step,
+            Reconciler reconciler,
+            AccessControl access) {
         this.host = host;
         this.map = map;
         this.step = step;
         this.containers = step.containers();
         this.reconciler = reconciler;
+        this.access = access;
     }
 
     /// Attaches a container. Blocks if a new claim must spread first.
-    public Attachment attach(AttachRequest request) throws IOException {
+    public Attachment attach(AttachRequest request, @Nullable AccessRule rule) throws IOException {
         IpPrefix wanted = wanted(request.address());
         Path netns = netns(request.netns());
         String ifname = interfaceName(request.ifname());
         String name = request.name();
-        IpAddress address = reserve(name, netns, wanted);
-        Container container = connect(name, ContainerNames.of(name), netns, ifname, address);
+        IpAddress address = reserve(name, ContainerNames.of(name), netns, wanted);
+        Container container = connect(name, ContainerNames.of(name), rule, netns, ifname, address);
         return new Attachment(
                 name,
                 container.address().toString(),
@@ -81,19 +96,49 @@ public final class Attachments {
     /// spread first. Without [#attachLink], the address is freed after a minute.
     ///
     /// @param wanted see [Containers#hold]
-    public IpAddress reserve(String name, Path netns, @Nullable IpPrefix wanted)
+    public IpAddress reserve(
+            String name, ContainerNames names, Path netns, @Nullable IpPrefix wanted)
             throws IOException {
+        if (wanted != null && wanted.isSingle()) {
+            awaitRecall(wanted.address(), names);
+        }
         return await(() -> containers.reserve(name, netns, wanted, members(), host.nanoTime()));
+    }
+
+    /// Whether another node's access rule admits this address.
+    public boolean isGranted(IpAddress address) throws IOException {
+        return call(() -> access.granted(map.get()).contains(address));
+    }
+
+    /// Refuses a free address that other nodes keep admitting under a name that the container
+    /// lacks.
+    ///
+    /// @param names null if they are unknown
+    public void awaitRecall(IpAddress address, @Nullable ContainerNames names) throws IOException {
+        long deadlineNanos = host.nanoTime() + RECALL_TIMEOUT.toNanos();
+        Loop.Work<Optional<Problem>> obstacle =
+                () -> Optional.ofNullable(access.obstacle(map.get(), address, names));
+        for (Optional<Problem> found = call(obstacle); found.isPresent(); found = call(obstacle)) {
+            if (host.nanoTime() - deadlineNanos >= 0) {
+                throw new RefusedException(found.get());
+            }
+            host.sleep(POLL_NANOS);
+        }
     }
 
     /// Creates a container's link with its reserved address. Both are released if that fails, or
     /// once its namespace is gone.
     public ContainerLink attachLink(
-            String name, ContainerNames names, Path netns, String ifname, IpAddress address)
+            String name,
+            ContainerNames names,
+            @Nullable AccessRule rule,
+            Path netns,
+            String ifname,
+            IpAddress address)
             throws IOException {
         return call(
                 () -> {
-                    Container _ = connect(name, names, netns, ifname, address);
+                    Container _ = connect(name, names, rule, netns, ifname, address);
                     try {
                         ContainerLink link = containers.link(name);
                         if (link == null) {
@@ -188,9 +233,13 @@ public final class Attachments {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Moves an address to another key.
-    public void rename(String key, String next) throws IOException {
-        run(() -> containers.rename(key, next));
+    /// Moves an address to its final key, and sets the access rule for [#handOver].
+    public void assign(String key, String next, @Nullable AccessRule rule) throws IOException {
+        run(
+                () -> {
+                    containers.rename(key, next);
+                    containers.setRule(next, rule);
+                });
     }
 
     /// Creates a link for a reserved address. The container's end waits on the host for the engine,
@@ -312,10 +361,18 @@ public final class Attachments {
     }
 
     private Container connect(
-            String name, ContainerNames names, Path netns, String ifname, IpAddress address)
+            String name,
+            ContainerNames names,
+            @Nullable AccessRule rule,
+            Path netns,
+            String ifname,
+            IpAddress address)
             throws IOException {
         return connect(
-                () -> containers.attach(name, names, netns, ifname, address, map.get().mtu()));
+                () -> {
+                    containers.setRule(name, rule);
+                    return containers.attach(name, names, netns, ifname, address, map.get().mtu());
+                });
     }
 
     private Container connect(Loop.Work<Container> attaching) throws IOException {

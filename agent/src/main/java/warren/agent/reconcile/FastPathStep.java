@@ -26,6 +26,7 @@ import warren.agent.map.NetworkMap;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
+import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Decides whether the fast path runs, and keeps it from allowing more than the ruleset. If the
@@ -63,6 +64,11 @@ public final class FastPathStep {
     private @Nullable String veto;
 
     private @Nullable String appliedVeto;
+
+    /// See [#quarantine]: now, and at the last [#apply].
+    private List<IpAddress> quarantined = List.of();
+
+    private List<IpAddress> appliedQuarantine = List.of();
 
     private @Nullable String failure;
     private long retryNanos;
@@ -102,6 +108,18 @@ public final class FastPathStep {
         }
     }
 
+    /// Keeps these addresses on the normal path, from the next [#restrict] on.
+    void quarantine(NetworkMap map, List<IpAddress> addresses) throws IOException {
+        quarantined = addresses;
+        for (IpAddress address : addresses) {
+            withdrawInherited();
+            Container container = map.container(address);
+            if (container != null) {
+                relinked(container);
+            }
+        }
+    }
+
     /// Notes that a container has a new link, which only the next [#apply] can use.
     void relinked(Container container) {
         plan = plan == null ? null : plan.without(container);
@@ -117,7 +135,7 @@ public final class FastPathStep {
 
     /// Whether only a full pass can turn it on again.
     boolean isOutdated() {
-        return !Objects.equals(veto, appliedVeto);
+        return !Objects.equals(veto, appliedVeto) || !quarantined.equals(appliedQuarantine);
     }
 
     /// Whether a later pass has work that no event will announce.
@@ -163,6 +181,7 @@ public final class FastPathStep {
     /// Call it last in a full pass, when the normal path is complete.
     void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
         appliedVeto = veto;
+        appliedQuarantine = quarantined;
         if (veto != null) {
             withdraw(veto);
         } else if (map.local().containers().isEmpty()) {
@@ -195,7 +214,8 @@ public final class FastPathStep {
             throws IOException {
         boolean inherited = mayBeUncontrolled();
         Filters filters = with.fastPath.filters();
-        FastPathPlan next = with.survey.run(map, snapshot, filters, tunnel, host.nanoTime());
+        FastPathPlan next =
+                with.survey.run(map, quarantined, snapshot, filters, tunnel, host.nanoTime());
         off = false;
         Map<IpPrefix, Destination> table = next.destinations(map);
         with.fastPath.destinations().set(table);

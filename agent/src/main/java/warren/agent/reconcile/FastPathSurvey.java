@@ -60,10 +60,16 @@ final class FastPathSurvey {
         this.connections = connections;
     }
 
-    FastPathPlan run(NetworkMap map, Snapshot snapshot, Filters filters, int tunnel, long nowNanos)
+    FastPathPlan run(
+            NetworkMap map,
+            List<IpAddress> quarantined,
+            Snapshot snapshot,
+            Filters filters,
+            int tunnel,
+            long nowNanos)
             throws IOException {
         excluded.clear();
-        Map<String, FastPathPlan.Port> ports = ports(map, snapshot, filters, nowNanos);
+        Map<String, FastPathPlan.Port> ports = ports(map, quarantined, snapshot, filters, nowNanos);
         if (filters.hasForeignIngress(tunnel)) {
             exclude("other nodes", "another program has an ingress filter on the tunnel");
             return new FastPathPlan(0, ports, Map.of());
@@ -93,7 +99,12 @@ final class FastPathSurvey {
     }
 
     private Map<String, FastPathPlan.Port> ports(
-            NetworkMap map, Snapshot snapshot, Filters filters, long nowNanos) throws IOException {
+            NetworkMap map,
+            List<IpAddress> quarantined,
+            Snapshot snapshot,
+            Filters filters,
+            long nowNanos)
+            throws IOException {
         Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
         Map<Integer, Long> stillWaiting = new HashMap<>();
@@ -108,6 +119,10 @@ final class FastPathSurvey {
             long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
             if (map.local().addresses().hasConflict(container)) {
                 exclude(container.title(), "address conflict");
+            } else if (container.rule() != null) {
+                exclude(container.title(), "access rule");
+            } else if (quarantined.contains(container.address())) {
+                exclude(container.title(), "quarantined address");
             } else if (filters.isForeign(link.index())) {
                 exclude(container.title(), "another program has a qdisc or tc filter on the link");
             } else if (held.contains(container.address())) {

@@ -7,11 +7,14 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
+import warren.agent.access.AccessControl;
+import warren.agent.access.Admissions;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Loop;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
@@ -44,6 +47,7 @@ public final class FirewallStep {
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
     private final int devicePort;
+    private final AccessControl access;
 
     /// The filters of the last ruleset. Deriving one takes two hashes.
     private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
@@ -61,7 +65,8 @@ public final class FirewallStep {
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
             List<Integer> served,
-            int devicePort) {
+            int devicePort,
+            AccessControl access) {
         this.kernel = kernel;
         this.filter = filter;
         this.vxlan = vxlan;
@@ -70,6 +75,7 @@ public final class FirewallStep {
         this.ports = ports;
         this.served = served;
         this.devicePort = devicePort;
+        this.access = access;
     }
 
     PacketFilter filter() {
@@ -155,6 +161,8 @@ public final class FirewallStep {
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
     void load(NetworkMap map) throws IOException {
+        Admissions admissions = access.plan(map);
+        fastPath.quarantine(map, admissions.filters().quarantined());
         fastPath.restrict(map);
         ClusterDescriptor cluster = map.cluster();
         filter.applyRuleset(
@@ -165,10 +173,26 @@ public final class FirewallStep {
                         sourceFilters(map),
                         forwarding,
                         ports.get(),
-                        vxlan.near(),
+                        admissions.restrict(vxlan.near(), map),
                         isolation(map),
                         served,
-                        devices(map)));
+                        devices(map),
+                        admissions.filters()));
+        access.loaded(admissions, map);
+    }
+
+    /// Applies a map to the tunnel, after the access rules that it needs.
+    ///
+    /// @param reloaded runs if the ruleset had to be loaded
+    <T> T route(NetworkMap map, Runnable reloaded, Loop.Work<T> applyToTunnel) throws IOException {
+        if (!access.plan(map).equals(access.inForce())) {
+            load(map);
+            reloaded.run();
+        }
+        access.setRouted(null);
+        T result = applyToTunnel.run();
+        access.setRouted(map);
+        return result;
     }
 
     private NftRuleset.Devices devices(NetworkMap map) {

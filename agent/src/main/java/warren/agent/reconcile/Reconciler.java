@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import warren.agent.access.GrantExchange;
+import warren.agent.access.GrantMessage;
 import warren.agent.container.Container;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
@@ -29,6 +31,7 @@ import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.net.DeviceState;
+import warren.net.IpAddress;
 
 /// The thread `reconcile`, which applies the [NetworkMap] to the kernel and the tunnel.
 ///
@@ -61,6 +64,10 @@ public final class Reconciler {
     private final GatewayStep gateway;
     private final KernelStep kernel;
     private final FastPathStep fastPath;
+    private final GrantExchange grants;
+
+    /// Whether grants have changed since the timer last ran.
+    private boolean grantsChanged;
 
     /// As of the last full pass; null until the tunnel has run.
     private @Nullable HostNetwork underlay;
@@ -76,7 +83,8 @@ public final class Reconciler {
             TunnelStep tunnel,
             GatewayStep gateway,
             KernelStep kernel,
-            FastPathStep fastPath) {
+            FastPathStep fastPath,
+            GrantExchange grants) {
         this.host = host;
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
@@ -92,6 +100,7 @@ public final class Reconciler {
         this.gateway = gateway;
         this.kernel = kernel;
         this.fastPath = fastPath;
+        this.grants = grants;
     }
 
     public void start() {
@@ -121,6 +130,29 @@ public final class Reconciler {
                             kernel.changed(event), map.get().local().containers().size());
                     reschedule();
                 });
+    }
+
+    /// Takes a datagram from another agent. Called from any thread.
+    public void receive(IpAddress from, byte[] datagram) {
+        GrantMessage message = GrantMessage.parse(datagram);
+        if (message != null) {
+            loop.offer(
+                    () -> {
+                        grantsChanged |= grants.receive(from, message);
+                        loop.dueBy(host.nanoTime());
+                    });
+        }
+    }
+
+    /// Looks for new clients of this node's access rules. Called from any thread.
+    public void namesChanged() {
+        if (map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
+            loop.offer(
+                    () -> {
+                        grants.namesChanged();
+                        loop.dueBy(host.nanoTime());
+                    });
+        }
     }
 
     private void reschedule() {
@@ -219,17 +251,20 @@ public final class Reconciler {
                     firewall.reload(map.get(), now);
                     kernel.add(map.get(), container);
                 });
+        grants.poll(host.nanoTime());
     }
 
     /// Updates the ruleset after containers have lost their links. Called on the loop.
     void detached() {
         containers.publish();
         pass(now -> firewall.reload(map.get(), now));
+        grants.poll(host.nanoTime());
     }
 
     private long onTimer(long nowNanos) throws IOException {
         PacketFilter filter = firewall.filter();
-        if (!filter.isRulesetLoaded()) {
+        if (grantsChanged || !filter.isRulesetLoaded()) {
+            grantsChanged = false;
             pass(now -> firewall.reload(map.get(), now));
         }
         boolean check = schedule.isCheckDue(nowNanos);
@@ -253,6 +288,7 @@ public final class Reconciler {
         if (tunnel.handshakeDueNanos(nowNanos + 1) - nowNanos <= 0) {
             applyPeers();
         }
+        grants.poll(host.nanoTime());
         return tunnel.handshakeDueNanos(schedule.dueNanos(nowNanos));
     }
 
@@ -360,7 +396,11 @@ public final class Reconciler {
             paths.observe(state);
             NetworkMap next = map.setPaths(paths.snapshot());
             containers.resize(next.mtu());
-            if (tunnel.apply(next, paths::contact, state, host.instant(), host.nanoTime())) {
+            Loop.Work<Boolean> apply =
+                    () ->
+                            tunnel.apply(
+                                    next, paths::contact, state, host.instant(), host.nanoTime());
+            if (firewall.route(next, this::wake, apply)) {
                 observePeers(); // so that new peers are probed at once
             }
             return next;

@@ -58,6 +58,8 @@ import warren.net.PublicKey;
 /// | `containers.json` | the attached containers                     | reconcile loop          |
 /// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
 /// | `devices.json`    | the devices and their gateway's key         | reconcile loop          |
+/// | `rules.json`      | the containers' access rules                | reconcile loop          |
+/// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
@@ -98,6 +100,8 @@ public final class NodeFiles {
     private static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
     public static final String DEVICES = "devices.json";
+    public static final String RULES = "rules.json";
+    public static final String GRANTS = "grants";
     public static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     public static final String DOCKER = "docker";
@@ -370,6 +374,8 @@ public final class NodeFiles {
                         CONTAINERS,
                         LEASES,
                         DEVICES,
+                        RULES,
+                        GRANTS,
                         INVITATIONS,
                         INTERFACE,
                         DOCKER,

@@ -106,9 +106,13 @@ public final class StateDirectory {
     }
 
     /// Writes `content` to another directory, and from now on every new version of the file.
-    public synchronized void mirror(String name, byte[] content, StateDirectory to) {
+    ///
+    /// @param content null if the file does not exist
+    public synchronized void mirror(String name, byte @Nullable [] content, StateDirectory to) {
         mirrors.put(name, to);
-        updateMirror(name, content);
+        if (content != null) {
+            updateMirror(name, content);
+        }
     }
 
     /// A failure is not fatal, but must not leave an outdated copy.
@@ -151,6 +155,10 @@ public final class StateDirectory {
     }
 
     public synchronized void delete(String name) throws IOException {
+        StateDirectory mirror = mirrors.get(name);
+        if (mirror != null) {
+            mirror.delete(name);
+        }
         uncache(name);
         if (Files.deleteIfExists(path(name))) {
             forceDirectory();

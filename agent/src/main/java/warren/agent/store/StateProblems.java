@@ -42,12 +42,15 @@ public final class StateProblems {
     }
 
     static Finding pendingPeers(Path file, @Nullable String what) {
-        return damaged(
-                        file,
-                        what,
-                        RESTORE
-                                + ", or delete it, after which this node no longer waits for"
-                                + " members that are not upgraded yet")
+        return optional(
+                file,
+                what,
+                "after which this node no longer waits for members that are not upgraded yet");
+    }
+
+    /// A damaged file without which the node can run.
+    static Finding optional(Path file, @Nullable String what, String consequence) {
+        return damaged(file, what, RESTORE + ", or delete it, " + consequence)
                 .withCommand("rm " + quote(file.toString()));
     }
 

@@ -26,6 +26,7 @@ import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
+import warren.control.ContainerRule;
 import warren.control.ControlClient;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
@@ -47,6 +48,7 @@ import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.PingReport;
 import warren.control.Problem;
+import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
 import warren.control.SecretStatus;
 import warren.control.Status;
@@ -196,6 +198,16 @@ class HttpApiTest {
     private static final class ScriptedNode implements AgentApi, NodeApi {
         private IOException failure;
         private String detached;
+
+        @Override
+        public Attachment attachProtected(ProtectedAttachRequest request) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<ContainerRule> rules() {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public DeviceApi devices() {

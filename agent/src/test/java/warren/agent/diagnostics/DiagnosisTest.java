@@ -91,7 +91,8 @@ class DiagnosisTest {
                         new Assessment(
                                 new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of()),
                         TARGET,
-                        new Diagnosis.Path(selected(kind), kind, 1420, large, answers, List.of()))
+                        new Diagnosis.Path(
+                                selected(kind), kind, 1420, large, answers, true, List.of()))
                 .explain();
     }
 

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.firewall.Rulesets.Use;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The generated text. System tests show what it does to packets.
 class NftRulesetTest {
@@ -39,7 +41,9 @@ class NftRulesetTest {
         "RELAY, 40001",
         "VXLAN, fib saddr",
         "VXLAN, wrvx",
-        "ISOLATION, wr_isolation",
+        "ISOLATION, ip saddr 10.100.192.0/18",
+        "ACCESS, wr_access",
+        "ACCESS, wr_quarantine",
         "DEVICES, wrdev",
         "SERVED, wr_served"
     })
@@ -61,6 +65,17 @@ class NftRulesetTest {
                 ip daddr 10.100.200.8 meta time >= 4000000000 counter drop
                 """,
                 chain("wr_from_device") + chain("wr_expired"));
+    }
+
+    @Test
+    void aSenderCanLoseOneAddress() {
+        var sender =
+                new NftRuleset.VxlanSender(
+                        IpAddress.parse("192.0.2.2"),
+                        List.of(IpPrefix.parse("10.100.8.0/29"), IpPrefix.parse("10.100.9.0/26")));
+        assertEquals(
+                "[10.100.9.0/26, 10.100.8.0/30, 10.100.8.6/31, 10.100.8.4/32]",
+                sender.without(IpAddress.parse("10.100.8.5")).prefixes().toString());
     }
 
     @Test

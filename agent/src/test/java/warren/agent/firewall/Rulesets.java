@@ -21,7 +21,8 @@ final class Rulesets {
         VXLAN,
         ISOLATION,
         SERVED,
-        DEVICES
+        DEVICES,
+        ACCESS
     }
 
     static final NftRuleset FULL = without();
@@ -62,7 +63,29 @@ final class Rulesets {
                 used.contains(Use.VXLAN) ? senders : List.of(),
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
                 used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of(),
-                used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE);
+                used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE,
+                used.contains(Use.ACCESS) ? access() : AccessFilters.NONE);
+    }
+
+    private static AccessFilters access() {
+        List<IpAddress> web = List.of(IpAddress.parse("10.100.4.9"), IpAddress.parse("10.100.8.9"));
+        List<AccessFilters.Permit> permits =
+                List.of(
+                        new AccessFilters.Permit(web, List.of("tcp", "udp"), 80, 80),
+                        new AccessFilters.Permit(web, List.of("udp"), 0, 65535),
+                        new AccessFilters.Permit(web, List.of(), 0, 65535),
+                        new AccessFilters.Permit(null, List.of("tcp"), 9187, 9187));
+        return new AccessFilters(
+                IntStream.range(0, 6)
+                        .mapToObj(
+                                i ->
+                                        new AccessFilters.Target(
+                                                "wrdb" + i,
+                                                IpAddress.parse("10.100.30." + i),
+                                                permits))
+                        .toList(),
+                web.subList(0, 1),
+                List.of(IpAddress.parse("10.100.4.7")));
     }
 
     private static NftRuleset.Devices devices() {
@@ -104,7 +127,8 @@ final class Rulesets {
                 FULL.vxlanSenders(),
                 FULL.isolation(),
                 FULL.served(),
-                FULL.devices());
+                FULL.devices(),
+                FULL.access());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -118,7 +142,8 @@ final class Rulesets {
                 senders,
                 NftRuleset.Isolation.NONE,
                 List.of(),
-                NftRuleset.Devices.NONE);
+                NftRuleset.Devices.NONE,
+                AccessFilters.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

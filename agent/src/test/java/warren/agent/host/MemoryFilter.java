@@ -3,6 +3,7 @@ package warren.agent.host;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class MemoryFilter implements PacketFilter {
 
     private Set<NftFeature> missing = Set.of();
     private boolean open;
+    private Runnable onLoad = () -> {};
     private List<String> chains = List.of();
 
     MemoryFilter(Kernel kernel) {
@@ -104,6 +106,7 @@ public final class MemoryFilter implements PacketFilter {
         }
         rules = wanted;
         certain = true;
+        onLoad.run();
     }
 
     @Override
@@ -129,6 +132,20 @@ public final class MemoryFilter implements PacketFilter {
     @Override
     public List<Finding> drops() {
         return List.of();
+    }
+
+    @Override
+    public Map<String, Long> refused(List<String> links) {
+        return links.stream().collect(Collectors.toMap(it -> it, _ -> 0L));
+    }
+
+    public void onLoad(Runnable action) {
+        onLoad = action;
+    }
+
+    /// The loaded ruleset.
+    public NftRuleset rules() {
+        return rules;
     }
 
     @Override

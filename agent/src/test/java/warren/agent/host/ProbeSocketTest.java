@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.NftRuleset;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
@@ -78,7 +79,8 @@ class ProbeSocketTest {
                         List.of(),
                         NftRuleset.Isolation.NONE,
                         List.of(),
-                        NftRuleset.Devices.NONE);
+                        NftRuleset.Devices.NONE,
+                        AccessFilters.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -140,6 +141,8 @@ class LostStateTest {
                 assertFalse(name.equals("secrets") && problem.line().contains("leave"));
                 Files.copy(b.file(name), a.file(name), StandardCopyOption.REPLACE_EXISTING);
             }
+            case "rules.json", "grants" ->
+                    assertArrayEquals(backup, Files.readAllBytes(a.file(name)));
             case "node.json" -> runRemedy(problem(name));
             case "pending-peers" -> {
                 if (damage != Damage.MISSING) {
@@ -177,6 +180,11 @@ class LostStateTest {
                             .node()
                             .devices()
                             .add(new DeviceRequest("laptop", null, null, null, false, null));
+            case "rules.json" -> MemoryContainer.start(a, "db", null, "b");
+            case "grants" -> {
+                MemoryContainer.start(b, "db", null, "a");
+                agents.pass(Duration.ofSeconds(5));
+            }
             case "secret-age" -> a.configure("secret-rotation = 30d\n");
             case "key-age" -> a.daemon().node().rotateKey();
             default -> {}

@@ -3,7 +3,9 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +85,26 @@ class NetavarkPluginTest extends PluginTest {
         assertEquals("", succeed("teardown", container(network, "null")));
         assertEquals(List.of(), containers());
         assertEquals("", succeed("teardown", container(network, "null")));
+    }
+
+    @Test
+    void aContainersRuleOverridesThatOfItsNetwork() throws IOException {
+        String network =
+                NETWORK.replace("\"id\"", "\"options\":{\"warren.allow\":\"none\"},\"id\"");
+        String plain = container(succeed("create", network), "null");
+        String own =
+                plain.replace(
+                        "\"aliases\"", "\"options\":{\"warren.allow\":\"proxy:80\"},\"aliases\"");
+        fail("create", network.replace("allow", "alow"), "warren.alow");
+        fail("setup", own.replace(":80", ":80\",\"backup\":\""), "with spaces");
+        fail("setup", own.replace(":80", ":http"), "proxy:http");
+        assertEquals(List.of(), containers());
+
+        succeed("setup", plain);
+        assertEquals("none", agent.daemon().node().rules().getFirst().allow());
+        succeed("teardown", plain);
+        succeed("setup", own);
+        assertEquals("proxy:80", agent.daemon().node().rules().getFirst().allow());
     }
 
     @Test

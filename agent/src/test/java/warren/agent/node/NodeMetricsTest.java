@@ -50,7 +50,7 @@ class NodeMetricsTest {
 
     @Test
     void describesAHealthyNode() throws IOException {
-        a.attach();
+        MemoryContainer.start(a, "a", null, "none");
         var phone = new DeviceRequest("phone", null, null, null, false, 600L);
         a.daemon().node().devices().add(phone);
         agents.pass(Duration.ofSeconds(5));

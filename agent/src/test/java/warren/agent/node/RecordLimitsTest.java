@@ -101,7 +101,9 @@ final class RecordLimitsTest {
         agents.pass(Duration.ofSeconds(5));
         PeerStatus peer = a.daemon().node().peers().getFirst();
         assertEquals(NodeRecord.currentVersion(), peer.version());
-        assertEquals(List.of("name-push", "networks", "key-rotation"), peer.capabilities());
+        assertEquals(
+                List.of("name-push", "networks", "key-rotation", "access-rules"),
+                peer.capabilities());
         assertEquals(
                 List.of(new VersionCount(peer.version(), 1)), a.daemon().status().peerVersions());
 

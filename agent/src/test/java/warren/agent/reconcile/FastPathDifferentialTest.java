@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +40,9 @@ class FastPathDifferentialTest {
             assertEquals(WiredNode.CONTAINERS.size() - 1, status.containers(), status::summary);
             boolean oldKernel = System.getProperty("os.version").startsWith("5.10.");
             assertEquals(oldKernel, status.summary().contains("VXLAN needs"), status::summary);
+            for (WiredNode node : List.of(normal, fast)) {
+                node.protect("10.100.200.3", "n10.100.200.2/tcp, *:1-30000/udp");
+            }
             Map<String, Integer> surplus = new TreeMap<>(); // on the fast path
             RandomPackets packets = new RandomPackets(SEED, true);
             for (int i = 0; i < count; i++) {

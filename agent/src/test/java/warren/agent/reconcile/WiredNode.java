@@ -19,7 +19,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.Eventually;
+import warren.agent.access.AccessControl;
 import warren.agent.config.FastPathMode;
+import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.fastpath.FastPath;
@@ -38,6 +40,8 @@ import warren.agent.map.PathSnapshot;
 import warren.agent.map.SelectedPath;
 import warren.agent.member.MembersView;
 import warren.agent.process.Tool;
+import warren.agent.store.RuntimeBackup;
+import warren.agent.store.StateDirectory;
 import warren.agent.store.TestNodes;
 import warren.agent.tunnel.FakeTunnel;
 import warren.agent.tunnel.Tunnel;
@@ -195,7 +199,7 @@ final class WiredNode implements AutoCloseable {
         String name = "c" + address;
         return new Container(
                 name,
-                ContainerNames.of(name),
+                ContainerNames.of("n" + address),
                 Path.of("/none"),
                 null,
                 IpAddress.parse(address),
@@ -309,7 +313,12 @@ final class WiredNode implements AutoCloseable {
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         List.of(),
-                        0);
+                        0,
+                        new AccessControl(
+                                StateDirectory.open(directory),
+                                RuntimeBackup.in(directory),
+                                SELF.id(),
+                                new Random(1)));
         routes = new KernelStep(kernel, vxlan);
     }
 
@@ -331,6 +340,27 @@ final class WiredNode implements AutoCloseable {
                             tun.index());
                     assertEquals(List.of(), found);
                 });
+    }
+
+    /// Gives a container an access rule.
+    void protect(String address, String rule) throws IOException {
+        Container bare = container(address);
+        Container next =
+                new Container(
+                        bare.name(),
+                        bare.names(),
+                        bare.netns(),
+                        null,
+                        bare.address(),
+                        bare.interfaceName(),
+                        AccessRule.parse(rule));
+        map.update(
+                local ->
+                        local.withContainers(
+                                local.containers().stream()
+                                        .map(it -> it.equals(bare) ? next : it)
+                                        .toList()));
+        pass();
     }
 
     /// What `warren trust --remove` does before it returns.

@@ -96,6 +96,7 @@ public final class AddressPlan {
 
     private ToIntFunction<List<Claim>> excess = _ -> 0;
     private Supplier<List<PendingPeer>> pending = List::of;
+    private Supplier<Set<IpAddress>> withheld = Set::of;
 
     private long lamport;
 
@@ -182,6 +183,11 @@ public final class AddressPlan {
         pending = peers;
     }
 
+    /// Assigns these addresses only to containers that request or prefer them.
+    public void withhold(Supplier<Set<IpAddress>> addresses) {
+        withheld = addresses;
+    }
+
     private PeerClaims claimsOf(Collection<Member> others) {
         return new PeerClaims(network, others, pending.get());
     }
@@ -253,6 +259,7 @@ public final class AddressPlan {
             }
         }
         avoided.addAll(spared);
+        avoided.addAll(withheld.get());
         for (IpPrefix block : usable) {
             IpAddress free = free(block, avoided);
             if (free != null) {
@@ -269,6 +276,7 @@ public final class AddressPlan {
         PeerClaims claimed = claimsOf(others);
         Set<IpAddress> avoided = claimed.singles();
         avoided.addAll(allocations.values());
+        avoided.addAll(withheld.get());
         boolean room = blocks(common).stream().anyMatch(block -> free(block, avoided) != null);
         return room || unclaimed(common, claimed) != null ? null : exhaustion(common, claimed);
     }
@@ -384,6 +392,7 @@ public final class AddressPlan {
             String name, ContainerNetwork within, PeerClaims others, long nowNanos) {
         Set<IpAddress> avoided = others.singles();
         avoided.addAll(allocations.values());
+        avoided.addAll(withheld.get());
         Long soonest = null;
         for (IpPrefix block : blocks(within)) {
             OwnClaim own = Objects.requireNonNull(claims.get(block));

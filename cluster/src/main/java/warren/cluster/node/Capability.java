@@ -15,7 +15,9 @@ public enum Capability {
     NETWORKS(1),
 
     /// Follows its peers' key rotations: answers key notices, and relays them.
-    KEY_ROTATION(2);
+    KEY_ROTATION(2),
+    /// Enforces access rules, and issues grants for those of other nodes.
+    ACCESS_RULES(3);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.access;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.ContainerNames;
+import warren.agent.map.NetworkMap;
+import warren.agent.names.ClientNames;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.RuntimeBackup;
+import warren.agent.store.StateDirectory;
+import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.Problem;
+import warren.net.IpAddress;
+
+/// Derives the [Admissions] from the map and the grants, and keeps granted addresses from other
+/// names. Confined to the reconcile loop, except for [#inForce].
+///
+/// The ruleset must follow a map before the tunnel does. A grant is then cancelled before another
+/// node can use its address, and a quarantine starts before packets can reach a returning holder.
+public final class AccessControl {
+    private static final String HELD = "grants-held";
+
+    final IssuedGrants issued;
+    final HeldGrants held;
+
+    /// The map that the tunnel has; null while that is unknown.
+    private @Nullable NetworkMap routed;
+
+    private volatile Admissions inForce = Admissions.NONE;
+    private int loads;
+
+    public AccessControl(
+            StateDirectory state, RuntimeBackup backup, NodeId self, RandomGenerator random)
+            throws IOException {
+        GrantsFile file = new GrantsFile(state, NodeFiles.GRANTS, self);
+        backup.protect(
+                state,
+                NodeFiles.GRANTS,
+                file::parse,
+                "check that all nodes with access rules are connected");
+        this.issued = new IssuedGrants(file, random);
+        this.held = new HeldGrants(new GrantsFile(backup.directory(), HELD, self));
+    }
+
+    /// What the ruleset for this map has to admit. Cancels the grants that no longer apply.
+    public Admissions plan(NetworkMap map) {
+        OverlayNetwork overlay = map.cluster().network();
+        Set<Client> listed = Client.listedIn(map).keySet();
+        Set<NamedAddress> names =
+                (listed.isEmpty() && issued.isEmpty()) ? Set.of() : ClientNames.of(map.local());
+        Set<IpAddress> here = addressesInUse(map);
+        Map<NodeId, Set<NamedAddress>> remote =
+                held.retain(
+                        (issuer, grant) ->
+                                listed.contains(Client.of(grant, overlay))
+                                        && issuer.equals(map.owner(grant.address()))
+                                        && supportsGrants(map.member(issuer))
+                                        && !here.contains(grant.address()));
+        return Admissions.of(
+                map,
+                names.stream().filter(it -> listed.contains(Client.of(it, overlay))).toList(),
+                remote,
+                addresses(stale(map, names)).stream().filter(here::contains).toList());
+    }
+
+    private static Set<IpAddress> addressesInUse(NetworkMap map) {
+        Set<IpAddress> all = new HashSet<>(map.local().attachedAddresses());
+        Stream.ofNullable(map.local().addresses().host()).forEach(all::add);
+        return all;
+    }
+
+    static boolean supportsGrants(@Nullable Member member) {
+        return member != null && member.record().supports(Capability.ACCESS_RULES);
+    }
+
+    /// Notes that the ruleset has the result of the last [#plan].
+    public void loaded(Admissions admissions, NetworkMap map) throws IOException {
+        Predicate<NodeId> gone =
+                id -> state(map, id) == MemberState.LEFT && routed != null && !isListed(routed, id);
+        held.commit(gone);
+        issued.discard(gone);
+        inForce = admissions;
+        loads++;
+    }
+
+    /// Changes with each call of [#loaded], and so after each change of the members or containers.
+    int loads() {
+        return loads;
+    }
+
+    public Admissions inForce() {
+        return inForce;
+    }
+
+    /// @param map what the tunnel has now; null before it is changed
+    public void setRouted(@Nullable NetworkMap map) {
+        routed = map;
+    }
+
+    @Nullable NetworkMap routed() {
+        return routed;
+    }
+
+    /// See [IssuedGrants#stale]. Only holders that this node's packets may reach count.
+    Map<NodeId, Set<NamedAddress>> stale(NetworkMap map, Set<NamedAddress> names) {
+        return issued.stale(
+                names, id -> isListed(map, id) || (routed != null && isListed(routed, id)));
+    }
+
+    private static MemberState state(NetworkMap map, NodeId id) {
+        Member member = map.member(id);
+        return member == null ? MemberState.FORGOTTEN : member.state();
+    }
+
+    private static boolean isListed(NetworkMap map, NodeId id) {
+        return state(map, id).isListed();
+    }
+
+    /// The addresses that other nodes admit, which are not assigned automatically.
+    public Set<IpAddress> granted(NetworkMap map) {
+        return addresses(stale(map, Set.of()));
+    }
+
+    private static Set<IpAddress> addresses(Map<NodeId, Set<NamedAddress>> grants) {
+        return grants.values().stream()
+                .flatMap(Set::stream)
+                .map(NamedAddress::address)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Why a container should not get a free address, at which it would be quarantined; null if it
+    /// may.
+    ///
+    /// @param names null if they are unknown
+    public @Nullable Problem obstacle(
+            NetworkMap map, IpAddress address, @Nullable ContainerNames names) {
+        if (addressesInUse(map).contains(address)) {
+            return null;
+        }
+        List<String> own = names == null ? List.of() : ClientNames.of(names);
+        for (var holder : stale(map, Set.of()).entrySet()) {
+            for (NamedAddress grant : holder.getValue()) {
+                if (grant.address().equals(address) && !own.contains(grant.name())) {
+                    return AccessFindings.stillGranted(grant, map.name(holder.getKey()));
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.access;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import warren.agent.container.Container;
+import warren.agent.map.NetworkMap;
+import warren.agent.problem.NameList;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.control.Finding;
+import warren.control.Problem;
+
+/// What `status` says about access rules that do not work as written. Pure.
+final class AccessFindings {
+    private static final int NAMES_SHOWN = 3;
+
+    private AccessFindings() {}
+
+    static Problem stillGranted(NamedAddress grant, String holder) {
+        return new Problem(
+                "an access rule on node %s still admits %s as %s"
+                        .formatted(holder, grant.address(), grant.name()),
+                "use another address, reconnect that node's agent, or run `warren forget "
+                        + holder
+                        + "` if it is gone");
+    }
+
+    static Finding quarantined(NetworkMap map, NamedAddress grant, NodeId holder) {
+        Container container = map.container(grant.address());
+        Problem reason = stillGranted(grant, map.name(holder));
+        return ProblemCode.ADDRESS_QUARANTINED.of(
+                (container == null ? grant.address() : container.title())
+                        + " cannot send to other nodes, because "
+                        + reason.error(),
+                Objects.requireNonNull(reason.hint()));
+    }
+
+    /// @param missing the issuer's names that rules list but do not admit
+    /// @param targets see [Client#listedIn]
+    static Finding unconfirmed(
+            Member issuer, Set<Client> missing, Map<Client, Set<String>> targets) {
+        String node = issuer.record().name();
+        String refusal = refusal(missing, targets) + " on node " + node;
+        return AccessControl.supportsGrants(issuer)
+                ? ProblemCode.RULE_INCOMPLETE.of(
+                        refusal + ", whose agent has not confirmed the address",
+                        "run `warren status` on " + node)
+                : ProblemCode.RULE_INCOMPLETE.of(
+                        refusal + ", whose version cannot confirm addresses", "upgrade " + node);
+    }
+
+    static Finding namesNode(Client client, Map<Client, Set<String>> targets) {
+        return ProblemCode.RULE_INCOMPLETE.of(
+                refusal(Set.of(client), targets) + ", which is a node",
+                "list only containers and devices");
+    }
+
+    private static String refusal(Set<Client> clients, Map<Client, Set<String>> targets) {
+        List<String> containers =
+                clients.stream()
+                        .flatMap(it -> targets.getOrDefault(it, Set.of()).stream())
+                        .distinct()
+                        .toList();
+        return "the access rule of %s lists but refuses %s"
+                .formatted(
+                        NameList.of(containers, NAMES_SHOWN),
+                        NameList.of(
+                                clients.stream().map(Client::key).distinct().toList(),
+                                NAMES_SHOWN));
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.access;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.AccessRule;
+import warren.agent.container.Container;
+import warren.agent.container.Ports;
+import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.map.NetworkMap;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// Which addresses this node's rules admit, and which of its own may not send to other nodes.
+/// Immutable.
+///
+/// @param issuers the node of each admitted address that is not local
+public record Admissions(AccessFilters filters, Map<IpAddress, NodeId> issuers) {
+    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of());
+
+    /// @param local the names on this node that rules mention
+    /// @param held the grants that this node holds, by issuer
+    static Admissions of(
+            NetworkMap map,
+            List<NamedAddress> local,
+            Map<NodeId, Set<NamedAddress>> held,
+            List<IpAddress> quarantined) {
+        OverlayNetwork overlay = map.cluster().network();
+        Map<Client, List<IpAddress>> clients =
+                Stream.concat(local.stream(), held.values().stream().flatMap(Set::stream))
+                        .sorted()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> Client.of(it, overlay),
+                                        Collectors.mapping(
+                                                NamedAddress::address, Collectors.toList())));
+        List<AccessFilters.Target> targets = new ArrayList<>();
+        for (Container container : map.local().containers()) {
+            AccessRule rule = container.rule();
+            if (rule != null) {
+                List<AccessFilters.Permit> permits = new ArrayList<>();
+                for (AccessRule.Entry entry : rule.entries()) {
+                    List<IpAddress> sources =
+                            entry.isForAnyone()
+                                    ? null
+                                    : clients.getOrDefault(
+                                            Client.of(entry, container, overlay), List.of());
+                    permits.add(permit(sources, entry.ports()));
+                }
+                targets.add(
+                        new AccessFilters.Target(
+                                container.hostInterface(), container.address(), permits));
+            }
+        }
+        Map<IpAddress, NodeId> issuers = new TreeMap<>();
+        held.forEach((issuer, grants) -> grants.forEach(it -> issuers.put(it.address(), issuer)));
+        List<IpAddress> here =
+                local.stream().map(NamedAddress::address).distinct().sorted().toList();
+        return new Admissions(new AccessFilters(targets, here, quarantined), issuers);
+    }
+
+    private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
+        List<String> protocols =
+                ports.protocols().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
+        return new AccessFilters.Permit(
+                sources,
+                ports.equals(Ports.ALL) ? List.of() : protocols,
+                ports.first(),
+                ports.last());
+    }
+
+    /// The entries of a container's rule that admit an IPv4 address.
+    ///
+    /// @param source null for a node
+    public List<AccessRule.Entry> admitting(Container container, @Nullable IpAddress source) {
+        List<AccessRule.Entry> entries = Objects.requireNonNull(container.rule()).entries();
+        String link = container.hostInterface();
+        List<AccessRule.Entry> found = new ArrayList<>();
+        for (AccessFilters.Target target : filters.targets()) {
+            if (target.link().equals(link) && target.permits().size() == entries.size()) {
+                for (int i = 0; i < entries.size(); i++) {
+                    List<IpAddress> sources = target.permits().get(i).sources();
+                    if (sources == null || (source != null && sources.contains(source))) {
+                        found.add(entries.get(i));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the
+    /// VXLAN rules would also accept it from the owner of the surrounding block.
+    public List<NftRuleset.VxlanSender> restrict(
+            List<NftRuleset.VxlanSender> senders, NetworkMap map) {
+        List<NftRuleset.VxlanSender> restricted = new ArrayList<>(senders);
+        issuers.forEach(
+                (address, id) -> {
+                    Member issuer = map.member(id);
+                    IpAddress underlay = issuer == null ? null : map.vxlanSender(issuer.record());
+                    restricted.replaceAll(
+                            it -> it.address().equals(underlay) ? it : it.without(address));
+                });
+        return restricted;
+    }
+}

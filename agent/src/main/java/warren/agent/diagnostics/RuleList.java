@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.names.Names;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.control.ContainerRule;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.net.IpAddress;
+
+/// Collects the access rules of all containers. Gossip only says which containers have one, so
+/// their nodes are asked for the text. Thread-safe; blocks.
+record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
+    /// Rules per response: at most 25 kB.
+    private static final int PAGE = 16;
+
+    /// Nodes that are asked at once, each on its own thread.
+    private static final int BATCH = 32;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    List<ContainerRule> collect() {
+        NetworkMap now = map.get();
+        Map<NodeId, List<IpAddress>> byNode = new TreeMap<>();
+        for (IpAddress address : names.withRules()) {
+            NodeId owner = now.container(address) == null ? now.owner(address) : null;
+            byNode.computeIfAbsent(
+                            Objects.requireNonNullElse(owner, now.own().id()),
+                            _ -> new ArrayList<>())
+                    .add(address);
+        }
+        long deadlineNanos = host.nanoTime() + TIMEOUT.toNanos();
+        List<ContainerRule> all = new ArrayList<>();
+        for (var batch : byNode.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+            List<AsyncResult<List<ContainerRule>>> results =
+                    batch.stream()
+                            .map(
+                                    it ->
+                                            client.async(
+                                                    () ->
+                                                            fetch(
+                                                                    it.getKey(),
+                                                                    it.getValue(),
+                                                                    deadlineNanos)))
+                            .toList();
+            AsyncResult.collect(host, results, TIMEOUT.multipliedBy(2)).forEach(all::addAll);
+        }
+        return all;
+    }
+
+    private List<ContainerRule> fetch(NodeId node, List<IpAddress> addresses, long deadlineNanos) {
+        List<ContainerRule> all = new ArrayList<>();
+        boolean responds = true;
+        for (List<String> page :
+                addresses.stream()
+                        .map(String::valueOf)
+                        .gather(Gatherers.windowFixed(PAGE))
+                        .toList()) {
+            List<ContainerRule> found =
+                    (responds && host.nanoTime() - deadlineNanos < 0)
+                            ? request(node, String.join(",", page))
+                            : null;
+            responds = found != null;
+            if (found == null) {
+                page.forEach(it -> all.add(new ContainerRule(node.toString(), it, null)));
+            } else {
+                found.stream()
+                        .filter(it -> page.contains(it.address()))
+                        .forEach(
+                                it ->
+                                        all.add(
+                                                new ContainerRule(
+                                                        node.toString(),
+                                                        it.address(),
+                                                        it.allow())));
+            }
+        }
+        return all;
+    }
+
+    private @Nullable List<ContainerRule> request(NodeId node, String addresses) {
+        if (node.equals(map.get().own().id())) {
+            return handle(addresses);
+        }
+        Member member = map.get().member(node);
+        byte[] response =
+                (member == null || member.state() == MemberState.DEAD)
+                        ? null
+                        : client.request(
+                                member,
+                                MemberQuestion.about(MemberQuestion.Ask.RULES, "", addresses),
+                                PathExplainer.REQUEST_TIMEOUT);
+        try {
+            return response == null ? null : Message.readList(ContainerRule.class, response);
+        } catch (MalformedJsonException _) {
+            return null;
+        }
+    }
+
+    /// See [MemberQuestion.Ask#RULES].
+    List<ContainerRule> handle(String addresses) {
+        List<String> wanted = Stream.of(addresses.split(",", PAGE + 1)).limit(PAGE).toList();
+        String self = map.get().own().id().toString();
+        return map.get().local().containers().stream()
+                .filter(it -> it.rule() != null && wanted.contains(it.address().toString()))
+                .map(
+                        it ->
+                                new ContainerRule(
+                                        self, it.address().toString(), String.valueOf(it.rule())))
+                .toList();
+    }
+}

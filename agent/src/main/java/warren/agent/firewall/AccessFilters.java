@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.net.IpAddress;
+
+/// The containers' access rules, with addresses in place of names. Each IPv4 address also stands
+/// for its IPv6 address. Immutable.
+///
+/// @param local the admitted addresses that are on this node, so that no other node may use them
+/// @param quarantined this node's addresses that may not send to other nodes
+public record AccessFilters(
+        List<Target> targets, List<IpAddress> local, List<IpAddress> quarantined) {
+    public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
+
+    /// A container with a rule.
+    public record Target(String link, IpAddress address, List<Permit> permits) {}
+
+    /// @param sources null for any
+    /// @param protocols `tcp`, `udp` or both; empty for all traffic, whatever the ports
+    public record Permit(
+            @Nullable List<IpAddress> sources,
+            List<String> protocols,
+            int firstPort,
+            int lastPort) {}
+
+    /// Changes whenever the filters do.
+    String digest() {
+        byte[] text = toString().getBytes(UTF_8);
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

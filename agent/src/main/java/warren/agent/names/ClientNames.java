@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.names;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.map.LocalState;
+import warren.cluster.node.NamedAddress;
+
+/// The names by which access rules admit containers and devices, in the form that gossip carries.
+public final class ClientNames {
+    private ClientNames() {}
+
+    /// @param name from a rule
+    public static String key(String name) {
+        return NameEncoding.key(name);
+    }
+
+    public static List<String> of(ContainerNames names) {
+        return NameEncoding.keys(names);
+    }
+
+    /// Those of this node's containers and devices, except ones with an address conflict.
+    public static Set<NamedAddress> of(LocalState local) {
+        Set<NamedAddress> all = new HashSet<>();
+        for (Container container : local.containers()) {
+            if (!container.isUnnamed() && !local.addresses().hasConflict(container)) {
+                of(container.names())
+                        .forEach(name -> all.add(new NamedAddress(name, container.address())));
+            }
+        }
+        local.admittedDevices()
+                .forEach(
+                        it ->
+                                all.add(
+                                        new NamedAddress(
+                                                NamedAddress.ofTitle(it.name()), it.address())));
+        return all;
+    }
+}

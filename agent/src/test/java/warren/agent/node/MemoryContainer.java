@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import warren.agent.api.NodeApi;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.host.MemoryHost;
+import warren.agent.node.Agents.Agent;
+import warren.control.AttachRequest;
+import warren.control.Attachment;
+import warren.control.DetachRequest;
+import warren.control.ProtectedAttachRequest;
+import warren.net.IpAddress;
+
+/// A container of an agent in memory.
+///
+/// @param rule null for none
+record MemoryContainer(Agent agent, String name, IpAddress address, String rule) {
+    static MemoryContainer start(Agent agent, String name, IpAddress wanted, String rule)
+            throws IOException {
+        String netns = "/run/netns/" + name;
+        agent.host().containers().add(netns, name.hashCode());
+        var request = new AttachRequest(name, netns, Objects.toString(wanted, null));
+        NodeApi api = agent.daemon().node();
+        Attachment attached =
+                rule == null
+                        ? api.attach(request)
+                        : api.attachProtected(new ProtectedAttachRequest(request, rule));
+        return new MemoryContainer(agent, name, IpAddress.parse(attached.address()), rule);
+    }
+
+    void stop() throws IOException {
+        agent.daemon().node().detach(new DetachRequest(name));
+    }
+
+    private String link() {
+        return new Container(name, ContainerNames.of(name), Path.of("/"), null, address, "eth0")
+                .hostInterface();
+    }
+
+    /// Whether the kernels would deliver a new connection, on any port, if the underlay did. Sends
+    /// nothing.
+    boolean reaches(MemoryContainer target) {
+        MemoryHost from = agent.host();
+        MemoryHost to = target.agent.host();
+        NftRuleset sender = from.filter().rules();
+        AccessFilters receiver = to.filter().rules().access();
+        boolean sends =
+                sender.containers().stream()
+                        .anyMatch(
+                                it -> it.link().equals(link()) && it.addresses().contains(address));
+        boolean arrives =
+                from == to
+                        || (!sender.access().quarantined().contains(address)
+                                && to.tunnel()
+                                        .publicKey()
+                                        .equals(from.tunnel().route(target.address))
+                                && from.tunnel().publicKey().equals(to.tunnel().route(address))
+                                && (target.rule == null || !receiver.local().contains(address)));
+        return sends
+                && arrives
+                && target.link().equals(to.kernel().route(target.address))
+                && receiver.targets().stream()
+                        .filter(it -> it.link().equals(target.link()))
+                        .allMatch(
+                                it ->
+                                        it.permits().stream()
+                                                .anyMatch(
+                                                        permit ->
+                                                                permit.sources() == null
+                                                                        || permit.sources()
+                                                                                .contains(
+                                                                                        address)));
+    }
+
+    @Override
+    public String toString() {
+        return "%s %s on %s (%s)".formatted(name, address, agent.name(), rule);
+    }
+}
