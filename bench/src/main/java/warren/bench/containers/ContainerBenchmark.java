@@ -15,7 +15,7 @@ import warren.bench.tunnel.Table;
 public final class ContainerBenchmark {
     private static final String USAGE =
             """
-            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --many | --device] [--profile] [--turns N] [--rounds N] [--seconds N]
+            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --many | --device | --rules] [--profile] [--turns N] [--rounds N] [--seconds N]
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
             --kernel   kernel WireGuard, compared with a manual setup; needs --guest if this kernel lacks it
@@ -24,6 +24,7 @@ public final class ContainerBenchmark {
             --relay    a relayed path, compared with a direct one and with re-encrypting midway
             --many     VXLAN with 250 containers on each node and 1,000 peers
             --device   a device, compared with a plain WireGuard peer of such a gateway
+            --rules    a container among 250 with access rules, compared with one rule
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
             --turns    how often to measure the speed of each setup, for 40 ms (default 100)
             --rounds   how often to measure its CPU time or profile (default 3)
@@ -43,7 +44,13 @@ public final class ContainerBenchmark {
         boolean profile = false;
         for (int i = 0; i < words.length; i++) {
             switch (words[i]) {
-                case "--kernel", "--docker", "--local", "--relay", "--many", "--device" -> {
+                case "--kernel",
+                        "--docker",
+                        "--local",
+                        "--relay",
+                        "--many",
+                        "--device",
+                        "--rules" -> {
                     if (!what.isEmpty()) {
                         refuse(words[i] + " cannot be combined with " + what);
                     }
@@ -143,6 +150,14 @@ public final class ContainerBenchmark {
                             WithDevice::plainPeer,
                             WithDevice::withoutFirewall,
                             WithDevice::warren);
+            case "--rules" ->
+                    List.of(
+                            WithRules::one,
+                            WithRules::one,
+                            WithRules::many,
+                            WithRules::manyWithRange,
+                            WithRules::none,
+                            WithRules::noneAmongMany);
             case "--many" -> List.of(ByHand::vxlan, ByHand::vxlan, WithWarren::large);
             default ->
                     List.of(

@@ -24,7 +24,7 @@ record Rounds(TwoHosts hosts, List<Turn> turns, List<TwoHosts.Stream> streams) {
 
     static void warmUp(List<TwoHosts> all, int seconds) {
         for (TwoHosts hosts : all) {
-            hosts.awaitPing();
+            hosts.awaitPath();
             hosts.useCubic();
             var _ = hosts.stream(WARM_UP_SECONDS);
             var _ = hosts.gigabits(Duration.ofSeconds(seconds));

@@ -40,10 +40,25 @@ record TwoHosts(
         return new TwoHosts(name, only, only, null, List.of(lan));
     }
 
-    void awaitPing() {
+    /// Tries a closed TCP port, because an access rule may refuse pings.
+    void awaitPath() {
         Await.until(
                 name + ": ca reaches cb",
-                () -> a.succeeds("ip", "netns", "exec", "ca", "ping", "-c1", "-W1", CB));
+                () ->
+                        a.run(
+                                        "ip",
+                                        "netns",
+                                        "exec",
+                                        "ca",
+                                        "env",
+                                        "LC_ALL=C",
+                                        "timeout",
+                                        "2",
+                                        "bash",
+                                        "-c",
+                                        "</dev/tcp/" + CB + "/5200")
+                                .err()
+                                .contains("refused"));
     }
 
     void useCubic() {

@@ -10,7 +10,7 @@ import warren.lab.WarrenNode;
 
 /// Nodes with a container each.
 final class WithWarren {
-    private static final String TRUST = "trust = 10.9.0.0/24";
+    static final String TRUST = "trust = 10.9.0.0/24";
 
     private WithWarren() {}
 
@@ -72,7 +72,7 @@ final class WithWarren {
     }
 
     /// @param path the path type that both nodes must select
-    private static List<WarrenNode> connect(TwoHosts hosts, String configuration, String path) {
+    static List<WarrenNode> connect(TwoHosts hosts, String configuration, String path) {
         WarrenNode a = node(hosts.a(), configuration);
         WarrenNode b = node(hosts.b(), configuration);
         a.init();
@@ -106,7 +106,7 @@ final class WithWarren {
         TwoHosts hosts =
                 new TwoHosts("Warren, relayed", a.machine(), b.machine(), c.machine(), lans);
         attach(hosts);
-        hosts.awaitPing(); // traffic triggers path discovery
+        hosts.awaitPath(); // traffic triggers path discovery
         awaitPath(a, "b", "relayed by c");
         awaitPath(b, "a", "relayed by c");
         return hosts;
