@@ -119,7 +119,12 @@ public final class AccessControl {
     /// See [IssuedGrants#stale]. Only holders that this node's packets may reach count.
     Map<NodeId, Set<NamedAddress>> stale(NetworkMap map, Set<NamedAddress> names) {
         return issued.stale(
-                names, id -> isListed(map, id) || (routed != null && isListed(routed, id)));
+                names,
+                id ->
+                        isListed(map, id)
+                                || (routed == null
+                                        ? map.member(id) != null
+                                        : isListed(routed, id)));
     }
 
     private static MemberState state(NetworkMap map, NodeId id) {

@@ -102,8 +102,7 @@ public record AccessRule(List<Entry> entries) {
     public static @Nullable AccessRule fromOptions(JsonNode options) {
         for (String key : options.propertyNames()) {
             if (!key.equals(OPTION)
-                    && UserText.clean(key)
-                            .matches("(?is)\\W*(warren([\\W_].*)?|(\\w+[.])?allow)")) {
+                    && UserText.clean(key).matches("(?is)\\W*(warren[.].*|.*war+[ae]n.?al+ow.*)")) {
                 throw new IllegalArgumentException(
                         "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
             }

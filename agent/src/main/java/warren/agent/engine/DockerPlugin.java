@@ -170,13 +170,15 @@ final class DockerPlugin {
         if (wanted.isEmpty()) {
             address =
                     attachments.reservePreferred(
-                            key, network, leases.match(name, attachments.leases(network)));
+                            key,
+                            network,
+                            leases.match(name, attachments.leases(network), attachments.granted()));
         } else {
             IpAddress fixed = IpPrefix.parse(wanted).address();
             // Its aliases are unknown until it runs, so only the address's last container may skip
             // the wait.
-            if (attachments.isGranted(fixed)
-                    && !leases.match(name, attachments.leases(network)).contains(fixed)) {
+            if (attachments.granted().contains(fixed)
+                    && !leases.starting(name, attachments.leases(network)).contains(fixed)) {
                 attachments.awaitRecall(fixed, null);
             }
             address = attachments.reserve(key, network.wish(fixed));

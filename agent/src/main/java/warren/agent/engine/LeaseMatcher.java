@@ -4,9 +4,11 @@ package warren.agent.engine;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +41,7 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     /// @param name the container's name; empty if Docker sent none
     /// @param leases oldest first, which is also the likeliest order of concurrent restarts
     List<IpAddress> match(String name, List<Lease> leases) throws IOException {
-        Map<String, State> owners = name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
+        Map<String, State> owners = owners(name, leases);
         // A starting daemon answers nothing, and restarts the containers that stopped last.
         List<Lease> ordered = owners.get(NO_CONTAINER) == State.LOCKED ? leases.reversed() : leases;
         // A running owner took another's address. Completing the swap keeps a service's address
@@ -53,6 +55,31 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
                                                         || owners.get(it.owner()) == State.RUNNING))
                 .map(Lease::address)
                 .toList();
+    }
+
+    /// Like [#match], but offers a granted address only if the request is certainly from its
+    /// previous container. Another would be quarantined there.
+    List<IpAddress> match(String name, List<Lease> leases, Set<IpAddress> granted)
+            throws IOException {
+        List<IpAddress> guessed = match(name, leases);
+        List<IpAddress> possible =
+                Collections.disjoint(guessed, granted) ? List.of() : starting(name, leases);
+        return guessed.stream()
+                .filter(it -> !granted.contains(it) || possible.equals(List.of(it)))
+                .toList();
+    }
+
+    /// The previous addresses of the containers that the request may be from.
+    List<IpAddress> starting(String name, List<Lease> leases) throws IOException {
+        Map<String, State> owners = owners(name, leases);
+        return leases.stream()
+                .filter(it -> owners.get(it.owner()) == State.LOCKED)
+                .map(Lease::address)
+                .toList();
+    }
+
+    private Map<String, State> owners(String name, List<Lease> leases) throws IOException {
+        return name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
     }
 
     /// The timeout restarts with each response, so that a busy daemon is not mistaken for a lock.

@@ -38,7 +38,11 @@ final class InheritedFlows {
             return;
         }
         try (ConnectionTable table = ConnectionTable.open()) {
-            for (var flow : table.find(it -> added.contains(it.initiator()))) {
+            for (var flow :
+                    table.find(
+                            it ->
+                                    added.contains(it.initiator())
+                                            || added.contains(it.responder()))) {
                 table.delete(flow);
             }
         } catch (IOException e) {

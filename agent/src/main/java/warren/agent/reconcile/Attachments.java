@@ -105,9 +105,9 @@ public final class Attachments {
         return await(() -> containers.reserve(name, netns, wanted, members(), host.nanoTime()));
     }
 
-    /// Whether another node's access rule admits this address.
-    public boolean isGranted(IpAddress address) throws IOException {
-        return call(() -> access.granted(map.get()).contains(address));
+    /// The addresses that other nodes' access rules admit.
+    public Set<IpAddress> granted() throws IOException {
+        return call(() -> access.granted(map.get()));
     }
 
     /// Refuses a free address that other nodes keep admitting under a name that the container

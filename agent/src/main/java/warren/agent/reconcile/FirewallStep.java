@@ -183,15 +183,21 @@ public final class FirewallStep {
 
     /// Applies a map to the tunnel, after the access rules that it needs.
     ///
-    /// @param reloaded runs if the ruleset had to be loaded
-    <T> T route(NetworkMap map, Runnable reloaded, Loop.Work<T> applyToTunnel) throws IOException {
+    /// @param requestPass runs if the ruleset has changed, or has to
+    <T> T route(NetworkMap map, Runnable requestPass, Loop.Work<T> applyToTunnel)
+            throws IOException {
         if (!access.plan(map).equals(access.inForce())) {
             load(map);
-            reloaded.run();
+            requestPass.run();
         }
         access.setRouted(null);
         T result = applyToTunnel.run();
         access.setRouted(map);
+        boolean quarantines = !access.inForce().filters().quarantined().isEmpty();
+        if (quarantines
+                && !access.plan(map).equals(access.inForce())) { // a holder is no longer reachable
+            requestPass.run();
+        }
         return result;
     }
 

@@ -68,6 +68,18 @@ class GrantProtocolTest {
     }
 
     @Test
+    void aGrantWaitsUntilTheTunnelRoutesItsAddressToTheIssuer() {
+        Set<NamedAddress> web = Set.of(new NamedAddress("web", IpAddress.v4(1)));
+        for (boolean routed : List.of(false, true)) {
+            now += TimeUnit.SECONDS.toNanos(2);
+            holder.granted(
+                    new GrantMessage.Granted(holder.poll(web, 1, random, now).number(), 0, web),
+                    _ -> routed);
+            assertEquals(routed ? web : Set.of(), holder.admitted());
+        }
+    }
+
+    @Test
     void hasAFixedLayout() {
         var request =
                 new GrantMessage.Request(

@@ -80,7 +80,8 @@ class AccessRuleTest {
                 "warren-allow",
                 " warren.allow",
                 "waren.allow",
-                "allow"
+                "com.warren.allow",
+                "warrenAllow"
             })
     void namesAMisspeltOption(String key) {
         assertRefused(
@@ -93,7 +94,14 @@ class AccessRuleTest {
         assertNull(
                 AccessRule.fromOptions(
                         JsonMapper.shared()
-                                .valueToTree(Map.of("com.docker.network.portmap", List.of()))));
+                                .valueToTree(
+                                        Map.of(
+                                                "com.docker.network.portmap",
+                                                List.of(),
+                                                "other.allow",
+                                                "",
+                                                "WARREN_DEBUG",
+                                                "1"))));
         assertRefused(
                 "a string",
                 () ->

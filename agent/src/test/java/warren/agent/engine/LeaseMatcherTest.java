@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import warren.agent.container.Lease;
 import warren.net.IpAddress;
@@ -37,6 +38,17 @@ class LeaseMatcherTest {
     void withoutANameOnlyLockedContainersMatch() throws IOException {
         assertEquals(List.of(), match(""));
         assertEquals(List.of(WEB, DB), match("", "db", "web"));
+    }
+
+    @Test
+    void aGrantedAddressIsNotGuessed() throws IOException {
+        var matcher = new LeaseMatcher(docker, Runnable::run, Duration.ZERO);
+        List<Lease> leases =
+                List.of(new Lease(OLD, ""), new Lease(WEB, "web"), new Lease(DB, "db"));
+        docker.answers.put("/containers/web/json", "");
+        assertEquals(List.of(WEB), matcher.match("", leases, Set.of(OLD, WEB)));
+        docker.answers.put("/containers/db/json", "");
+        assertEquals(List.of(DB), matcher.match("", leases, Set.of(OLD, WEB)));
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.NftRuleset;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.ContainerRule;
@@ -29,6 +30,7 @@ import warren.control.DeviceRequest;
 import warren.control.Explanation;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.TrustRequest;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
@@ -110,6 +112,30 @@ class AccessRulesTest {
 
         assertEquals(c.host().tunnel().publicKey(), b.host().tunnel().route(web.address()));
         assertFalse(guest.reaches(db));
+    }
+
+    @Test
+    void onlyItsIssuerMaySendAnAdmittedAddressByVxlan() throws IOException {
+        Agent c = agents.join("c", a);
+        for (Agent each : agents.all()) {
+            each.daemon().node().trust(new TrustRequest("192.168.0.0/16", false));
+        }
+        pass(30);
+        IpAddress inBlockOfA = IpAddress.v4((int) web.address().low() + 1);
+        MemoryContainer.start(c, "web", inBlockOfA, null);
+        pass(10);
+
+        List<NftRuleset.VxlanSender> senders = b.host().filter().rules().vxlanSenders();
+        assertEquals(2, senders.size());
+        assertEquals(
+                List.of(c.host().address()),
+                senders.stream()
+                        .filter(
+                                it ->
+                                        it.prefixes().stream()
+                                                .anyMatch(own -> own.contains(inBlockOfA)))
+                        .map(NftRuleset.VxlanSender::address)
+                        .toList());
     }
 
     @Test

@@ -110,7 +110,7 @@ class FastPathStepTest {
 
         assertFast(false);
         assertEquals(
-                "active for 3 containers; not for c10.100.4.2, c10.100.8.7: another program has a qdisc or tc filter on the link",
+                "active for 3 containers; not for n10.100.4.2, n10.100.8.7: another program has a qdisc or tc filter on the link",
                 node.fastPath.status().summary());
         assertEquals("", node.sh("tc filter show dev " + link + " ingress"));
         assertTrue(node.sh("tc filter show dev " + link + " egress").contains("bytecode"));
