@@ -28,9 +28,11 @@ final class Clients {
     private record Client(UUID token, DatagramStream stream) {}
 
     private final LoopbackPort port;
+    private final int max;
     private final Map<Integer, Client> byAddress = new HashMap<>();
 
-    Clients(LoopbackPort port) {
+    Clients(LoopbackPort port, int max) {
+        this.max = max;
         this.port = port;
     }
 
@@ -76,7 +78,7 @@ final class Clients {
         for (long number = client.token.getLeastSignificantBits(); ; number++) {
             int address = Loopback.Role.CLIENT.address(number);
             Client present = byAddress.get(address);
-            if (present == null && byAddress.size() >= MAX) {
+            if (present == null && byAddress.size() >= max) {
                 throw new IOException("too many clients");
             }
             if (present == null || present.token.equals(client.token)) {

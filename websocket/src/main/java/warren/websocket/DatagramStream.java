@@ -3,6 +3,7 @@ package warren.websocket;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.Closeable;
+import java.io.Flushable;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -18,16 +19,19 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The caller's thread receives, and a thread of its own sends, so a slow peer delays no other
 /// connection.
 final class DatagramStream implements Closeable {
-    /// Takes the datagrams of each message.
-    interface Receiver {
+    /// Takes the datagrams of each message. It may hold them back until it is flushed, which
+    /// happens before each wait for more.
+    interface Receiver extends Flushable {
         /// @return false if they are malformed
         boolean receive(ByteBuffer datagrams) throws IOException;
     }
 
-    /// Smaller amounts are acknowledged after a delay, to share a message with a reply.
-    private static final int ACK_BYTES = SendWindow.MIN / 4;
+    /// The least time from any message to a mere acknowledgement, so that most share a message with
+    /// a reply.
+    private static final long ACK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private static final long ACK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /// The most messages that are written together.
+    private static final int BATCH = 8;
 
     /// nginx closes a connection that is idle for a minute.
     private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -38,7 +42,7 @@ final class DatagramStream implements Closeable {
     static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final WebSocketConnection connection;
-    private final Closeable socket;
+    private final BatchingSocket socket;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition due = lock.newCondition();
 
@@ -55,9 +59,13 @@ final class DatagramStream implements Closeable {
     @GuardedBy("lock")
     private int acknowledged;
 
-    /// When a message has to be sent, even without datagrams.
+    /// When the last message was sent. The first one is due at once.
     @GuardedBy("lock")
-    private long sendNanos = System.nanoTime();
+    private long sentNanos = System.nanoTime() - HEARTBEAT_NANOS;
+
+    /// Whether the sending thread sleeps until the next heartbeat.
+    @GuardedBy("lock")
+    private boolean idle;
 
     @GuardedBy("lock")
     private boolean closed;
@@ -66,7 +74,7 @@ final class DatagramStream implements Closeable {
     private volatile long authenticatedNanos = System.nanoTime();
     private volatile boolean authenticated;
 
-    DatagramStream(WebSocketConnection connection, Closeable socket) {
+    DatagramStream(WebSocketConnection connection, BatchingSocket socket) {
         this.connection = connection;
         this.socket = socket;
     }
@@ -116,8 +124,9 @@ final class DatagramStream implements Closeable {
 
     /// Runs until the connection ends, and closes it.
     void run(Receiver receiver) throws IOException {
-        Thread.startVirtualThread(this::sendAll);
+        socket.beforeRead(receiver);
         try (this) {
+            Thread.ofPlatform().name("websocket-send").daemon().start(this::sendAll);
             for (ByteBuffer message; (message = connection.receive()) != null; ) {
                 if (message.remaining() < Integer.BYTES
                         || !account(message.getInt(), message.remaining())
@@ -125,6 +134,8 @@ final class DatagramStream implements Closeable {
                     throw new ProtocolException("malformed message");
                 }
             }
+        } finally {
+            receiver.flush();
         }
     }
 
@@ -133,14 +144,9 @@ final class DatagramStream implements Closeable {
         heardNanos = nowNanos;
         lock.lock();
         try {
-            boolean first = received == acknowledged && length > 0;
             received += length;
             boolean valid = window.acknowledge(peerReceived, nowNanos);
-            boolean many = Integer.compareUnsigned(received - acknowledged, ACK_BYTES) >= 0;
-            if (first || many) {
-                sendNanos = many ? nowNanos : nowNanos + ACK_DELAY_NANOS;
-            }
-            if (first || many || canSend()) {
+            if ((idle && length > 0) || canSend()) {
                 due.signal();
             }
             return valid;
@@ -157,8 +163,13 @@ final class DatagramStream implements Closeable {
     private void sendAll() {
         ByteBuffer message = ByteBuffer.allocate(WebSocketConnection.MAX_MESSAGE);
         try (this) {
-            while (awaitMessage(message.clear())) {
-                connection.send(message.flip());
+            while (awaitDue()) {
+                boolean more = true;
+                for (int count = 1; more; count++) {
+                    more = fill(message.clear()) && count < BATCH;
+                    socket.cork(more);
+                    connection.send(message.flip());
+                }
             }
         } catch (IOException _) {
             // The receiving thread fails too, and reports it.
@@ -168,19 +179,35 @@ final class DatagramStream implements Closeable {
     }
 
     /// Returns false once the stream is closed.
-    private boolean awaitMessage(ByteBuffer message) throws InterruptedException {
+    private boolean awaitDue() throws InterruptedException {
         lock.lock();
         try {
-            while (!closed && !canSend() && sendNanos - System.nanoTime() > 0) {
-                long _ = due.awaitNanos(sendNanos - System.nanoTime());
+            while (!closed && !canSend()) {
+                long quietNanos = System.nanoTime() - sentNanos;
+                idle = quietNanos >= ACK_DELAY_NANOS;
+                if (idle && (received != acknowledged || quietNanos >= HEARTBEAT_NANOS)) {
+                    break;
+                }
+                long _ = due.awaitNanos((idle ? HEARTBEAT_NANOS : ACK_DELAY_NANOS) - quietNanos);
             }
+            idle = false;
+            return !closed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Returns whether another message could follow at once.
+    private boolean fill(ByteBuffer message) {
+        lock.lock();
+        try {
             long nowNanos = System.nanoTime();
             message.putInt(received);
             queue.drainTo(message, window.room(), nowNanos);
             window.sent(message.position() - Integer.BYTES, nowNanos);
             acknowledged = received;
-            sendNanos = nowNanos + HEARTBEAT_NANOS;
-            return !closed;
+            sentNanos = nowNanos;
+            return canSend();
         } finally {
             lock.unlock();
         }

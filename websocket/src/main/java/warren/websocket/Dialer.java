@@ -4,7 +4,6 @@ package warren.websocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -32,7 +31,7 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
     /// @param watchdog closes the connection; the caller gives it a new condition
-    record Dialed(WebSocketConnection connection, Watchdog watchdog) {}
+    record Dialed(WebSocketConnection connection, BatchingSocket socket, Watchdog watchdog) {}
 
     Dialer(ProxySettings proxies) {
         this(proxies, ServerTrust.SYSTEM_BUNDLES);
@@ -40,7 +39,7 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
 
     Dialed dial(WebSocketUrl url) throws IOException {
         HttpProxy proxy = proxies.select(url);
-        Socket socket;
+        BatchingSocket socket;
         try {
             socket =
                     proxy == null ? open(url.host(), url.port()) : open(proxy.host(), proxy.port());
@@ -57,6 +56,7 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
             SSLSocket tls = secure(socket, url);
             return new Dialed(
                     WebSocketConnection.connect(tls.getInputStream(), tls.getOutputStream(), url),
+                    socket,
                     watchdog);
         } catch (IOException e) {
             watchdog.close();
@@ -77,10 +77,10 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
     }
 
     /// Tries each address of the host.
-    private static Socket open(String host, int port) throws IOException {
+    private static BatchingSocket open(String host, int port) throws IOException {
         @Nullable IOException first = null;
         for (InetAddress address : InetAddress.getAllByName(host)) {
-            Socket socket = new Socket(Proxy.NO_PROXY);
+            BatchingSocket socket = new BatchingSocket();
             try {
                 socket.setTcpNoDelay(true);
                 socket.connect(

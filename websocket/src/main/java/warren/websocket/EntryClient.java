@@ -60,7 +60,7 @@ record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
                         UUID.nameUUIDFromBytes((now.secret() + " " + number).getBytes(US_ASCII));
                 dialed.connection().send(new Hello.Tunnel(token).encode());
                 LOG.log(Level.INFO, "connected url={0}", url.location());
-                DatagramStream stream = new DatagramStream(dialed.connection(), watchdog);
+                DatagramStream stream = new DatagramStream(dialed.connection(), dialed.socket());
                 watchdog.expireIf(stream::isDead);
                 port.serve(
                         stream,

@@ -4,6 +4,8 @@ package warren.websocket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,6 +25,11 @@ final class Frame {
     private static final int LENGTH_64 = 127;
 
     private static final int MAX_HEADER = 14;
+
+    private static final VarHandle INTS =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     /// Only clients mask, so a server never creates the generator.
     private static final class Masks {
@@ -109,14 +116,17 @@ final class Frame {
         if (!isMasked()) {
             return;
         }
-        long key = Integer.toUnsignedLong(buffer.order(ByteOrder.nativeOrder()).getInt(start - 4));
-        int at = start;
-        for (; at + Long.BYTES <= end; at += Long.BYTES) {
-            buffer.putLong(at, buffer.getLong(at) ^ (key << 32 | key));
+        byte[] bytes = buffer.array();
+        long key = Integer.toUnsignedLong((int) INTS.get(bytes, start - 4));
+        long twice = key << 32 | key;
+        int first = start;
+        int longs = (end - first) / Long.BYTES;
+        for (int i = 0; i < longs; i++) {
+            int at = first + i * Long.BYTES;
+            LONGS.set(bytes, at, (long) LONGS.get(bytes, at) ^ twice);
         }
-        for (; at < end; at++) {
-            buffer.put(at, (byte) (buffer.get(at) ^ buffer.get(start - 4 + (at - start) % 4)));
+        for (int at = first + longs * Long.BYTES; at < end; at++) {
+            bytes[at] ^= bytes[first - 4 + (at - first) % 4];
         }
-        buffer.order(ByteOrder.BIG_ENDIAN);
     }
 }

@@ -10,10 +10,12 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
-import java.net.Socket;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import warren.net.Endpoint;
 import warren.net.IpPrefix;
@@ -45,13 +47,13 @@ final class Listener implements Closeable {
     private final PendingConnections<Watchdog> pending = new PendingConnections<>();
     private volatile Current current;
 
-    private Listener(ThrottledSocket.Server socket, Current current, LoopbackPort port) {
+    private Listener(ThrottledSocket.Server socket, Current current, Clients clients) {
         this.socket = socket;
         this.current = current;
-        this.clients = new Clients(port);
+        this.clients = clients;
     }
 
-    static Listener start(Settings settings, LoopbackPort port) throws IOException {
+    static Listener start(Settings settings, Clients clients) throws IOException {
         Current first = Current.of(settings);
         Endpoint address = first.server.address();
         var socket = new ThrottledSocket.Server();
@@ -65,7 +67,7 @@ final class Listener implements Closeable {
             throw new IOException(
                     "cannot listen on TCP " + address.port() + ": " + e.getMessage(), e);
         }
-        Listener listener = new Listener(socket, first, port);
+        Listener listener = new Listener(socket, first, clients);
         Thread.ofVirtual().name("websocket-accept").start(listener::accept);
         return listener;
     }
@@ -80,8 +82,9 @@ final class Listener implements Closeable {
             try {
                 ThrottledSocket client = socket.accept();
                 Watchdog watchdog = Watchdog.start(client, HANDSHAKE_TIMEOUT);
-                addPending(watchdog, Sources.of(client.getInetAddress(), ""));
-                Thread.startVirtualThread(() -> serve(client, watchdog));
+                IpPrefix peer = Sources.of(client.getInetAddress(), "");
+                addPending(watchdog, peer);
+                Thread.startVirtualThread(() -> serve(client, peer, watchdog));
             } catch (IOException e) { // for example, without free descriptors
                 LOG.log(Level.DEBUG, "cannot accept reason={0}", e.getMessage());
                 LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
@@ -96,12 +99,12 @@ final class Listener implements Closeable {
         }
     }
 
-    private void serve(ThrottledSocket client, Watchdog watchdog) {
+    private void serve(ThrottledSocket client, IpPrefix peer, Watchdog watchdog) {
         try (watchdog) {
             client.setTcpNoDelay(true);
             int first = client.getInputStream().read();
             if (first >= 0) {
-                serve(client, watchdog, first, current);
+                serve(client, peer, watchdog, first, current);
             }
         } catch (IOException e) {
             LOG.log(
@@ -114,14 +117,16 @@ final class Listener implements Closeable {
         }
     }
 
-    private void serve(ThrottledSocket client, Watchdog watchdog, int firstByte, Current now)
+    private void serve(
+            ThrottledSocket client, IpPrefix peer, Watchdog watchdog, int firstByte, Current now)
             throws IOException {
         InputStream consumed = new ByteArrayInputStream(new byte[] {(byte) firstByte});
-        IpPrefix source = Sources.of(client.getInetAddress(), "");
+        IpPrefix source = peer;
         WebSocketConnection connection;
         if (firstByte == TLS_HANDSHAKE) {
             requireAdmitted(source);
-            Socket tls = now.tls.createSocket(client, consumed, true);
+            SSLSocket tls = (SSLSocket) now.tls.createSocket(client, consumed, true);
+            preferAes128(tls);
             connection = WebSocketConnection.accept(tls.getInputStream(), tls.getOutputStream());
         } else if (now.server.allowsPlain()) {
             connection =
@@ -145,7 +150,7 @@ final class Listener implements Closeable {
                     JoinForwarder.run(
                             connection, watchdog, sources.hash(source), now.server.joinPort());
             case Hello.Tunnel hello -> {
-                DatagramStream stream = new DatagramStream(connection, watchdog);
+                DatagramStream stream = new DatagramStream(connection, client);
                 client.unthrottleWhen(stream::isAuthenticated);
                 Runnable onAuthenticated =
                         () -> {
@@ -154,6 +159,13 @@ final class Listener implements Closeable {
                 clients.serve(stream, watchdog, hello.token(), now.settings, onAuthenticated);
             }
         }
+    }
+
+    /// It is faster than the JDK's first choice, and WireGuard has already encrypted the traffic.
+    private static void preferAes128(SSLSocket tls) {
+        String[] suites = tls.getEnabledCipherSuites();
+        Arrays.sort(suites, Comparator.comparing(it -> !it.equals("TLS_AES_128_GCM_SHA256")));
+        tls.setEnabledCipherSuites(suites);
     }
 
     private void requireAdmitted(IpPrefix source) throws IOException {

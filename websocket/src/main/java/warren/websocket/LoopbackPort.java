@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import warren.linux.EventFd;
 import warren.linux.Poll;
@@ -77,7 +79,8 @@ final class LoopbackPort implements Closeable {
         return port.port();
     }
 
-    /// Runs a stream until its connection ends. It takes over the routes of an earlier one.
+    /// Runs a stream until its connection ends or the thread is interrupted. It takes over the
+    /// routes of an earlier one.
     ///
     /// @param admit is asked for each received datagram; a refusal drops its whole run
     void serve(DatagramStream stream, Route tunnel, Route relay, BooleanSupplier admit)
@@ -87,8 +90,25 @@ final class LoopbackPort implements Closeable {
             targets.put(relay.key(), new Target(stream, Datagrams.RELAY));
             table = new Table(targets);
         }
-        try (Arena arena = Arena.ofConfined()) {
-            stream.run(new Delivery(arena, tunnel, relay, admit));
+        // Waking a virtual thread takes two more context switches, so it only waits here.
+        FutureTask<Boolean> receiving =
+                new FutureTask<>(
+                        () -> {
+                            try (Arena arena = Arena.ofConfined()) {
+                                stream.run(new Delivery(arena, tunnel, relay, admit));
+                                return true;
+                            }
+                        });
+        try (stream) {
+            Thread.ofPlatform().name("websocket-receive").daemon().start(receiving);
+            boolean _ = receiving.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         } finally {
             synchronized (targets) {
                 targets.values().removeIf(it -> it.stream == stream);
@@ -98,15 +118,19 @@ final class LoopbackPort implements Closeable {
     }
 
     /// Sends the datagrams of one stream. What the socket does not take at once is dropped.
-    private final class Delivery implements DatagramStream.Receiver, Datagrams.Sink {
-        private final MemorySegment memory;
+    private final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
+        private final Arena arena;
         private final SendBatch batch;
         private final Route tunnel;
         private final Route relay;
         private final BooleanSupplier admit;
+        private MemorySegment memory;
+        private RunReader runs;
 
         Delivery(Arena arena, Route tunnel, Route relay, BooleanSupplier admit) {
+            this.arena = arena;
             this.memory = arena.allocate(WebSocketConnection.MAX_MESSAGE);
+            this.runs = new RunReader(memory, this);
             this.batch = new SendBatch(arena, MESSAGES);
             this.tunnel = tunnel;
             this.relay = relay;
@@ -115,10 +139,20 @@ final class LoopbackPort implements Closeable {
 
         @Override
         public boolean receive(ByteBuffer datagrams) throws IOException {
-            int maxRun = batch.segmentationWorks() ? SendBatch.SEGMENTS_MAX : 1;
-            boolean valid = Datagrams.read(datagrams, memory, maxRun, this);
-            flush();
-            return valid;
+            if (datagrams.remaining() > runs.room()) {
+                flush();
+                if (memory.byteSize() < BatchingSocket.MAX_READ) { // only for bulk traffic
+                    memory = arena.allocate(BatchingSocket.MAX_READ + memory.byteSize());
+                    runs = new RunReader(memory, this);
+                }
+            }
+            return runs.read(datagrams, batch.segmentationWorks() ? SendBatch.SEGMENTS_MAX : 1);
+        }
+
+        @Override
+        public void flush() throws IOException {
+            runs.finish();
+            send();
         }
 
         @Override
@@ -129,7 +163,7 @@ final class LoopbackPort implements Closeable {
                 }
             }
             if (batch.room() == 0) {
-                flush();
+                send();
             }
             Route route = channel == Datagrams.TUNNEL ? tunnel : relay;
             int slot = batch.add(memory, offset, length);
@@ -140,7 +174,7 @@ final class LoopbackPort implements Closeable {
             }
         }
 
-        private void flush() throws IOException {
+        private void send() throws IOException {
             if (batch.count() > 0) {
                 boolean _ = socket.send(batch);
                 batch.clear();

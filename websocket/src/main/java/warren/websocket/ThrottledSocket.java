@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.websocket;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketImpl;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import warren.net.limit.TokenBucket;
 
-/// An accepted socket that is read slowly until a member is at the other end. Virtual threads are
-/// not preempted, so a flood of TLS records or frames would otherwise hold up all connections.
-final class ThrottledSocket extends Socket {
+/// An accepted socket that is read slowly until a member is at the other end. Otherwise any host
+/// could use up the CPU with a flood of TLS records or frames.
+final class ThrottledSocket extends BatchingSocket {
     static final int BURST_BYTES = 32 << 10;
 
     /// 16 kB/s.
     static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / 16_000;
+
+    /// The most bytes of one throttled read, which may exceed the rate by that much.
+    static final int STEP_BYTES = 1 << 10;
 
     /// Accepts such sockets.
     static final class Server extends ServerSocket {
@@ -31,13 +31,11 @@ final class ThrottledSocket extends Socket {
         }
     }
 
+    private final TokenBucket bytes = new TokenBucket(BURST_BYTES, NANOS_PER_BYTE);
     private volatile BooleanSupplier authenticated = () -> false;
 
-    /// When the bytes read so far would have arrived at the allowed rate.
-    private long paidNanos = System.nanoTime();
-
     private ThrottledSocket() throws IOException {
-        super((SocketImpl) null);
+        super(null);
     }
 
     void unthrottleWhen(BooleanSupplier condition) {
@@ -45,31 +43,14 @@ final class ThrottledSocket extends Socket {
     }
 
     @Override
-    public InputStream getInputStream() throws IOException {
-        return new FilterInputStream(super.getInputStream()) {
-            @Override
-            public int read() throws IOException {
-                charge(1);
-                return in.read();
-            }
-
-            @Override
-            public int read(byte[] bytes, int offset, int length) throws IOException {
-                int count = in.read(bytes, offset, length);
-                charge(Math.max(count, 0));
-                return count;
-            }
-        };
-    }
-
-    private void charge(int bytes) {
-        if (!authenticated.getAsBoolean()) {
-            long nowNanos = System.nanoTime();
-            long aheadNanos = Math.max(0, paidNanos - nowNanos) + bytes * NANOS_PER_BYTE;
-            paidNanos = nowNanos + aheadNanos;
-            if (aheadNanos > BURST_BYTES * NANOS_PER_BYTE) {
-                LockSupport.parkNanos(aheadNanos - BURST_BYTES * NANOS_PER_BYTE);
-            }
+    int receive(byte[] buffer, int length) throws IOException {
+        if (authenticated.getAsBoolean()) {
+            return super.receive(buffer, length);
         }
+        int count = super.receive(buffer, Math.min(length, STEP_BYTES));
+        while (count > 0 && !bytes.take(count, System.nanoTime())) {
+            LockSupport.parkNanos(STEP_BYTES * NANOS_PER_BYTE);
+        }
+        return count;
     }
 }

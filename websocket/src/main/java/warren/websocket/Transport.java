@@ -22,7 +22,10 @@ final class Transport implements Closeable {
     }
 
     static Transport start(Settings settings, LoopbackPort port) throws IOException {
-        Listener listener = settings.server() == null ? null : Listener.start(settings, port);
+        Listener listener =
+                settings.server() == null
+                        ? null
+                        : Listener.start(settings, new Clients(port, Clients.MAX));
         Transport transport = new Transport(port, listener, settings);
         transport.updateClients();
         return transport;

@@ -36,9 +36,6 @@ final class WebSocketConnection {
 
     private static final int MAX_FRAMES = 64;
 
-    /// A virtual thread that always finds data is never preempted, so it yields this often.
-    private static final int READS_PER_TURN = 32;
-
     static {
         // The library logs through SLF4J, which would warn that it has no provider.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
@@ -55,7 +52,6 @@ final class WebSocketConnection {
     // Owned by the receiving thread.
     private final Queue<ByteBuffer> received = new ArrayDeque<>();
     private final Frame incoming = new Frame();
-    private int reads;
     private boolean replyQueued;
     private String forwardedFor = "";
 
@@ -126,11 +122,7 @@ final class WebSocketConnection {
 
     /// Waits for the next message, which is valid until the next call; null at the end of the
     /// connection.
-    @SuppressWarnings("ThreadPriorityCheck") // see READS_PER_TURN
     @Nullable ByteBuffer receive() throws IOException {
-        if (++reads % READS_PER_TURN == 0) {
-            Thread.yield();
-        }
         boolean fragmented = false;
         int bytes = 0;
         for (int frames = 1;

@@ -48,7 +48,7 @@ final class LimitsTest {
 
     @Test
     void onlyAReplyOtherThanACookieKeepsAClient() throws IOException {
-        try (DatagramStream stream = new DatagramStream(receiving(""), () -> {})) {
+        try (DatagramStream stream = new DatagramStream(receiving(""), new BatchingSocket())) {
             long now = System.nanoTime();
             long late = now + Clients.AUTHENTICATION_NANOS + 1;
             stream.send(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,15 +15,20 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -60,16 +66,16 @@ final class ListenerTest {
         relay = new DatagramSocket(0, LOCALHOST);
         agent = new ServerSocket(0, 5, LOCALHOST);
         port = LoopbackPort.open(0);
-        dispatcher = Thread.ofPlatform().start(new FutureTask<>(this::dispatch));
+        dispatcher = Thread.ofPlatform().start(new FutureTask<>(() -> dispatch(port)));
         try (ServerSocket free = new ServerSocket(0, 1, LOCALHOST)) {
             url =
                     WebSocketUrl.of("127.0.0.1", free.getLocalPort())
                             .withFingerprint(ServerCertificate.parse(PEM).fingerprint());
         }
-        listener = Listener.start(settings(false), port);
+        listener = Listener.start(settings(false), new Clients(port, 2));
     }
 
-    private boolean dispatch() throws IOException {
+    private static boolean dispatch(LoopbackPort port) throws IOException {
         port.run();
         return true;
     }
@@ -165,6 +171,101 @@ final class ListenerTest {
     }
 
     @Test
+    void acknowledgesEachMessageWithoutWaitingForAHeartbeat() throws IOException {
+        WebSocketConnection client = client(1);
+        assertEquals(0, client.receive().getInt());
+
+        // Ten heartbeats would exceed the test's timeout.
+        for (int total = 3; total <= 30; total += 3) {
+            send(client, Datagrams.TUNNEL, "a");
+            assertEquals(total, client.receive().getInt());
+        }
+    }
+
+    /// Bursts fill several messages, and at most a default socket buffer.
+    @Test
+    void aClientCarriesBurstsBothWaysUntilItIsInterrupted() throws Exception {
+        Random random = new Random(Long.getLong("warren.seed", 1));
+        try (LoopbackPort local = LoopbackPort.open(0);
+                DatagramSocket own = new DatagramSocket(0, LOCALHOST)) {
+            var settings =
+                    new Settings(
+                            own.getLocalPort(),
+                            0,
+                            null,
+                            Map.of(5L, List.of(url)),
+                            ProxySettings.NONE,
+                            new UUID(0, 0));
+            Thread reading = Thread.ofPlatform().start(new FutureTask<>(() -> dispatch(local)));
+            Thread client = Thread.startVirtualThread(new EntryClient(5, () -> settings, local));
+            try {
+                var entry =
+                        new InetSocketAddress(
+                                Loopback.Role.TUNNEL.endpoint(5).address().toInetAddress(),
+                                local.number());
+                SocketAddress back = firstContact(own, entry);
+                for (int round = 0; round < 50; round++) {
+                    burst(random, tunnel, back, own);
+                    burst(random, own, entry, tunnel);
+                }
+            } finally {
+                client.interrupt();
+                client.join();
+                local.stop();
+                reading.join();
+            }
+        }
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith("websocket-")) {
+                thread.join(); // those of both ends, once the connection is closed
+            }
+        }
+    }
+
+    /// Repeats a datagram until the client has connected, and returns its address at the listener.
+    private SocketAddress firstContact(DatagramSocket from, SocketAddress to) throws IOException {
+        DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+        tunnel.setSoTimeout(50);
+        while (packet.getAddress() == null) {
+            from.send(new DatagramPacket(new byte[1], 1, to));
+            try {
+                tunnel.receive(packet);
+            } catch (SocketTimeoutException _) {
+                assertFalse(Thread.interrupted(), "the client did not connect");
+            }
+        }
+        return packet.getSocketAddress();
+    }
+
+    /// Short packets form a class whose last ones outlast a pause of the test.
+    private static void burst(
+            Random random, DatagramSocket from, SocketAddress to, DatagramSocket receiver)
+            throws IOException {
+        List<byte[]> sent = new ArrayList<>();
+        for (int i = 0; i < SendQueue.URGENT_CAPACITY; i++) {
+            byte[] bytes =
+                    new byte
+                            [random.nextInt(4) > 0
+                                    ? SendQueue.MAX_GOSSIP
+                                    : random.nextInt(2, SendQueue.MAX_GOSSIP)];
+            random.nextBytes(bytes);
+            bytes[0] = Datagrams.TRANSPORT;
+            sent.add(bytes);
+        }
+        for (byte[] bytes : sent) {
+            from.send(new DatagramPacket(bytes, bytes.length, to));
+        }
+        receiver.setSoTimeout(30_000);
+        for (byte[] bytes : sent) {
+            DatagramPacket packet = new DatagramPacket(new byte[1500], 1500);
+            do {
+                receiver.receive(packet);
+            } while (packet.getLength() == 1); // left from the first contact
+            assertArrayEquals(bytes, Arrays.copyOf(packet.getData(), packet.getLength()));
+        }
+    }
+
+    @Test
     void onlyTheSameTokenTakesOverAnAddress() throws IOException {
         WebSocketConnection first = client(1);
         send(first, Datagrams.TUNNEL, "a");
@@ -174,6 +275,16 @@ final class ListenerTest {
         send(client(1), Datagrams.TUNNEL, "c");
         assertEquals(address, receive(tunnel, "c").getAddress());
         assertClosed(first);
+    }
+
+    @Test
+    void refusesClientsAboveTheLimit() throws IOException {
+        for (int token = 1; token <= 2; token++) {
+            send(client(token), Datagrams.TUNNEL, "admitted");
+            receive(tunnel, "admitted");
+        }
+
+        assertNull(client(3).receive());
     }
 
     @Test
@@ -363,7 +474,7 @@ final class ListenerTest {
         long start = System.nanoTime();
         try (JoinStream stream = JoinStream.open(url, ProxySettings.NONE);
                 Socket accepted = agent.accept()) {
-            int length = ThrottledSocket.BURST_BYTES + 16_000;
+            int length = ThrottledSocket.BURST_BYTES + ThrottledSocket.STEP_BYTES + 16_000;
             stream.write(new byte[length]);
             assertEquals(length, accepted.getInputStream().readNBytes(length).length);
         }

@@ -47,7 +47,7 @@ final class WebSocketFuzzTest {
     private static void datagrams(byte[] bytes) {
         byte[] memory = new byte[bytes.length];
         ByteBuffer again = ByteBuffer.allocate(bytes.length);
-        Datagrams.Sink split =
+        RunReader.Sink split =
                 (channel, offset, length, size) -> {
                     for (int at = 0; at < length; at += size) {
                         int part = Math.min(size, length - at);
@@ -60,7 +60,9 @@ final class WebSocketFuzzTest {
                     }
                 };
         try {
-            if (Datagrams.read(ByteBuffer.wrap(bytes), MemorySegment.ofArray(memory), 4, split)) {
+            RunReader reader = new RunReader(MemorySegment.ofArray(memory), split);
+            if (reader.read(ByteBuffer.wrap(bytes), 4)) {
+                reader.finish();
                 assertArrayEquals(bytes, again.array());
             }
         } catch (IOException e) {
