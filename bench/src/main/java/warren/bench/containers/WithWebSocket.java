@@ -3,6 +3,7 @@ package warren.bench.containers;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import warren.bench.tunnel.Cable;
 import warren.bench.tunnel.Table;
 import warren.lab.Await;
 import warren.lab.Lan;
@@ -34,6 +35,9 @@ final class WithWebSocket {
                 WithWarren.node(
                         internet.machine("c", 3),
                         "tunnel = userspace\nrelay = 100000\nwebsocket = 443");
+        // The default of Linux. BBR would pause the connection for 200 ms every ten seconds.
+        Cable.controlCongestion(a.machine(), "ip", "cubic");
+        Cable.controlCongestion(c.machine(), "ip", "cubic");
         c.initEntryPoint(443);
         b.join(c);
         a.joinByInvitation(c);
