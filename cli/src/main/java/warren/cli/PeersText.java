@@ -33,7 +33,8 @@ final class PeersText {
                         "CAPABILITIES",
                         "BLOCKS");
         for (PeerStatus peer : peers) {
-            String endpoint = peer.endpoint();
+            // Over WebSocket, the tunnel's endpoint is on loopback and would mislead.
+            String endpoint = peer.path().startsWith("websocket") ? null : peer.endpoint();
             table.add(
                     peer.name(),
                     peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),

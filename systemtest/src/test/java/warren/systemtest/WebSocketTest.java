@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -75,6 +76,7 @@ final class WebSocketTest {
         Paths.await(blocked, "member", RELAYED);
         Paths.await(member, "blocked", "relayed by entry");
         List.of(entry, member, blocked).forEach(WarrenNode::awaitHealthy);
+        assertFalse(blocked.warren("peers").orFail().out().contains("127."));
         Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, "member")));
         assertTrue(why.good() && why.verdict().contains(RELAYED), why::toString);
         String metrics =

@@ -124,7 +124,8 @@ public final class ProcessSupervisor {
             Thread.currentThread().interrupt();
             throw new IOException("the agent is stopping");
         } catch (IOException e) {
-            throw new IOException("the " + stamp.role() + " did not start: " + e.getMessage(), e);
+            throw new IOException(
+                    "the " + stamp.role() + " process did not start: " + e.getMessage(), e);
         }
     }
 }
