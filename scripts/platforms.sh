@@ -52,17 +52,19 @@ kernel_tests() {
 }
 
 run_guest() {
-    local suite=$1 shared=$2 nft classes flags
+    local suite=$1 shared=$2 nft classes flags previous=''
     shift 2
     ((EUID == 0)) || die "the guest needs root"
     nft=$(nft_directory "$suite") || return
     read -ra flags < <(node_jvm_flags)
+    # Only long tests need the previous release, and the guest cannot build it.
+    [[ $* =~ --exclude-tag.long ]] || previous=$("$root/systemtest/old-release" 110ed4d3) || return
     # Scanning the class path is slow under emulation.
     mapfile -t classes < <(test_classes agent '@Tag[(]"kernel"[)]')
     WARREN_GUEST_SUITE=$suite "$root/systemtest/guest" "$shared" \
         env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="${flags[*]}" \
         "$JAVA_HOME/bin/java" "${flags[@]}" -cp "$(class_path agent)" -Dwarren.seed="${WARREN_SEED:?}" \
-        -Dwarren.launcher="$root/cli/target/dist/bin/warren" -Dwarren.patience=240 \
+        -Dwarren.launcher="$root/cli/target/dist/bin/warren" -Dwarren.previous="$previous" -Dwarren.patience=240 \
         "${junit_console[@]:?}" --fail-if-no-tests --details testfeed --reports-dir /run/guest \
         --include-tag kernel "${classes[@]/#/--select-class=}" "$@"
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// Kernel WireGuard at both ends of a WebSocket connection, and behind the entry point's relay.
+/// Kernel WireGuard on an entry point, two of its clients and a member of the previous release.
 @Tag("kernel")
 @Tag("long")
 class KernelWebSocketTest {
@@ -19,33 +19,38 @@ class KernelWebSocketTest {
 
     @Test
     void aNodeWithoutUdpReachesEveryMember() throws IOException {
-        WarrenNode entry = node("entry", 1, "websocket = 443");
-        WarrenNode member = node("member", 2, "");
-        WarrenNode blocked = node("blocked", 3, "");
-        blocked.machine()
-                .sh(
-                        "nft 'table inet office { chain out { type filter hook postrouting priority 0;"
-                                + " oifname eth0 meta l4proto udp drop; }; }'");
+        String launcher = System.getProperty("warren.launcher");
+        WarrenNode entry = node("entry", 1, launcher, "websocket = 443");
+        WarrenNode old = node("old", 2, System.getProperty("warren.previous"), "");
+        WarrenNode blocked = node("blocked", 3, launcher, "");
+        WarrenNode second = node("second", 4, launcher, "");
         entry.initEntryPoint(443);
-        member.join(entry);
-        blocked.joinByInvitation(entry);
-        entry.container("c", "10.100.0.2");
-        member.container("c", "10.100.0.3");
-        blocked.container("c", "10.100.0.4");
+        old.join(entry);
+        for (WarrenNode node : List.of(blocked, second)) {
+            node.machine()
+                    .sh(
+                            "nft 'table inet office { chain out { type filter hook postrouting priority 0;"
+                                    + " oifname eth0 meta l4proto udp drop; }; }'");
+            node.joinByInvitation(entry);
+        }
 
-        for (String address : List.of("10.100.0.2", "10.100.0.3")) {
+        entry.container("c", "10.100.0.2");
+        old.container("c", "10.100.0.3");
+        second.container("c", "10.100.0.4");
+        blocked.container("c", "10.100.0.5");
+
+        for (String address : List.of("10.100.0.2", "10.100.0.3", "10.100.0.4")) {
             blocked.awaitPing("c", address);
             blocked.inContainer("c", "ping", "-c1", "-w60", "-s20000", address).orFail();
         }
         assertEquals("kernel", blocked.control().status().node().tunnel());
         blocked.await(
-                "both paths use WebSocket",
+                "all paths use WebSocket",
                 agent -> agent.peers().stream().allMatch(it -> it.path().startsWith("websocket")));
     }
 
-    private WarrenNode node(String name, int host, String setting) {
-        WarrenNode node =
-                new WarrenNode(lan.machine(name, host), System.getProperty("warren.launcher"));
+    private WarrenNode node(String name, int host, String launcher, String setting) {
+        WarrenNode node = new WarrenNode(lan.machine(name, host), launcher);
         node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n" + setting + "\n");
         return node;
     }
