@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A socket that reads and writes several TLS records with one system call. The JDK's TLS would
 /// use one or two for each. The buffers grow with the traffic. One thread at a time may read, and
-/// one may write.
+/// one may write. Closing a stream does not close the socket.
 class BatchingSocket extends Socket {
     private static final int MIN_READ = 2 << 10;
     static final int MAX_READ = 128 << 10;

@@ -26,8 +26,8 @@ final class DatagramStream implements Closeable {
         boolean receive(ByteBuffer datagrams) throws IOException;
     }
 
-    /// The least time from any message to a mere acknowledgement, so that most share a message with
-    /// a reply.
+    /// An acknowledgement without datagrams waits this long after the previous message, so that a
+    /// reply can carry it.
     private static final long ACK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /// The most messages that are written together.
@@ -125,7 +125,8 @@ final class DatagramStream implements Closeable {
     /// Runs until the connection ends, and closes it.
     void run(Receiver receiver) throws IOException {
         socket.beforeRead(receiver);
-        try (this) {
+        try (this;
+                Closeable _ = receiver::flush) {
             Thread.ofPlatform().name("websocket-send").daemon().start(this::sendAll);
             for (ByteBuffer message; (message = connection.receive()) != null; ) {
                 if (message.remaining() < Integer.BYTES
@@ -134,8 +135,6 @@ final class DatagramStream implements Closeable {
                     throw new ProtocolException("malformed message");
                 }
             }
-        } finally {
-            receiver.flush();
         }
     }
 

@@ -161,7 +161,8 @@ final class Listener implements Closeable {
         }
     }
 
-    /// It is faster than the JDK's first choice, and WireGuard has already encrypted the traffic.
+    /// AES-128 is faster than the JDK's first choice, and WireGuard has already encrypted the
+    /// traffic.
     private static void preferAes128(SSLSocket tls) {
         String[] suites = tls.getEnabledCipherSuites();
         Arrays.sort(suites, Comparator.comparing(it -> !it.equals("TLS_AES_128_GCM_SHA256")));

@@ -4,26 +4,20 @@ package warren.websocket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import warren.linux.EventFd;
 import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 import warren.linux.udp.ReceiveBatch;
-import warren.linux.udp.SendBatch;
 import warren.linux.udp.UdpPort;
 import warren.linux.udp.UdpSocket;
 
 /// The UDP socket between all [DatagramStream]s and this node's tunnel and relay. It sends only to
 /// 127.0.0.1, and ignores datagrams from other ports than those of a stream's routes. Thread-safe.
 final class LoopbackPort implements Closeable {
-    private static final int LOCALHOST = 0x7f000001;
     private static final int MESSAGES = 16;
     private static final int BUFFER_BYTES = 4 << 20;
 
@@ -90,94 +84,12 @@ final class LoopbackPort implements Closeable {
             targets.put(relay.key(), new Target(stream, Datagrams.RELAY));
             table = new Table(targets);
         }
-        // Waking a virtual thread takes two more context switches, so it only waits here.
-        FutureTask<Boolean> receiving =
-                new FutureTask<>(
-                        () -> {
-                            try (Arena arena = Arena.ofConfined()) {
-                                stream.run(new Delivery(arena, tunnel, relay, admit));
-                                return true;
-                            }
-                        });
-        try (stream) {
-            Thread.ofPlatform().name("websocket-receive").daemon().start(receiving);
-            boolean _ = receiving.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            }
-            throw new IllegalStateException(e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        try {
+            Delivery.run(stream, socket, tunnel, relay, admit);
         } finally {
             synchronized (targets) {
                 targets.values().removeIf(it -> it.stream == stream);
                 table = new Table(targets);
-            }
-        }
-    }
-
-    /// Sends the datagrams of one stream. What the socket does not take at once is dropped.
-    private final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
-        private final Arena arena;
-        private final SendBatch batch;
-        private final Route tunnel;
-        private final Route relay;
-        private final BooleanSupplier admit;
-        private MemorySegment memory;
-        private RunReader runs;
-
-        Delivery(Arena arena, Route tunnel, Route relay, BooleanSupplier admit) {
-            this.arena = arena;
-            this.memory = arena.allocate(WebSocketConnection.MAX_MESSAGE);
-            this.runs = new RunReader(memory, this);
-            this.batch = new SendBatch(arena, MESSAGES);
-            this.tunnel = tunnel;
-            this.relay = relay;
-            this.admit = admit;
-        }
-
-        @Override
-        public boolean receive(ByteBuffer datagrams) throws IOException {
-            if (datagrams.remaining() > runs.room()) {
-                flush();
-                if (memory.byteSize() < BatchingSocket.MAX_READ) { // only for bulk traffic
-                    memory = arena.allocate(BatchingSocket.MAX_READ + memory.byteSize());
-                    runs = new RunReader(memory, this);
-                }
-            }
-            return runs.read(datagrams, batch.segmentationWorks() ? SendBatch.SEGMENTS_MAX : 1);
-        }
-
-        @Override
-        public void flush() throws IOException {
-            runs.finish();
-            send();
-        }
-
-        @Override
-        public void accept(int channel, int offset, int length, int size) throws IOException {
-            for (int at = 0; at < length; at += size) {
-                if (!admit.getAsBoolean()) {
-                    return;
-                }
-            }
-            if (batch.room() == 0) {
-                send();
-            }
-            Route route = channel == Datagrams.TUNNEL ? tunnel : relay;
-            int slot = batch.add(memory, offset, length);
-            batch.destination(slot, Integer.SIZE, 0, LOCALHOST, route.port);
-            batch.source(slot, 0, route.address, 0);
-            if (length > size) {
-                batch.segment(slot, size);
-            }
-        }
-
-        private void send() throws IOException {
-            if (batch.count() > 0) {
-                boolean _ = socket.send(batch);
-                batch.clear();
             }
         }
     }
@@ -220,7 +132,7 @@ final class LoopbackPort implements Closeable {
         stop.signal();
     }
 
-    /// Call it after [#run] has returned.
+    /// Call it after [#run] has returned and all streams have ended.
     @Override
     public void close() {
         port.close();

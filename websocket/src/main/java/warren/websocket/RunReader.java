@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import warren.linux.udp.SendBatch;
 
 /// Copies the [Datagrams] of consecutive messages to one buffer, and groups them into runs for UDP
 /// segmentation offload. Only transport messages form runs, because the ruleset would divert a
@@ -15,9 +16,6 @@ final class RunReader {
     interface Sink {
         void accept(int channel, int offset, int length, int size) throws IOException;
     }
-
-    /// The longest UDP payload over IPv4.
-    static final int MAX_BYTES = 65507;
 
     private final MemorySegment memory;
     private final Sink sink;
@@ -39,7 +37,7 @@ final class RunReader {
         return memory.byteSize() - end;
     }
 
-    /// Reads the rest of a heap buffer.
+    /// Reads the rest of a heap buffer, which must not exceed the [#room].
     ///
     /// @param maxRun the most datagrams in one run
     /// @return false if the message is malformed; its datagrams up to there were read
@@ -63,7 +61,7 @@ final class RunReader {
             open =
                     transport
                             && length == size
-                            && end - start + size <= Math.min(maxRun * size, MAX_BYTES);
+                            && end - start + size <= Math.min(maxRun * size, SendBatch.BYTES_MAX);
         }
         return !message.hasRemaining();
     }

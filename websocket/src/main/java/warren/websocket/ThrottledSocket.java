@@ -16,7 +16,8 @@ final class ThrottledSocket extends BatchingSocket {
     /// 16 kB/s.
     static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / 16_000;
 
-    /// The most bytes of one throttled read, which may exceed the rate by that much.
+    /// The size of a throttled read, by which the burst may be exceeded. It never fills the input
+    /// buffer, which therefore does not grow.
     static final int STEP_BYTES = 1 << 10;
 
     /// Accepts such sockets.

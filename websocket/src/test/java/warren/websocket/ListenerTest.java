@@ -171,12 +171,13 @@ final class ListenerTest {
     }
 
     @Test
-    void acknowledgesEachMessageWithoutWaitingForAHeartbeat() throws IOException {
+    void acknowledgesEachMessageWithoutWaitingForAHeartbeat() throws Exception {
         WebSocketConnection client = client(1);
         assertEquals(0, client.receive().getInt());
 
         // Ten heartbeats would exceed the test's timeout.
         for (int total = 3; total <= 30; total += 3) {
+            Thread.sleep(total % 2 * 20); // every other one finds the sender idle
             send(client, Datagrams.TUNNEL, "a");
             assertEquals(total, client.receive().getInt());
         }
@@ -211,13 +212,17 @@ final class ListenerTest {
             } finally {
                 client.interrupt();
                 client.join();
+                awaitEndOfAllStreams();
                 local.stop();
                 reading.join();
             }
         }
+    }
+
+    private static void awaitEndOfAllStreams() throws InterruptedException {
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().startsWith("websocket-")) {
-                thread.join(); // those of both ends, once the connection is closed
+                thread.join();
             }
         }
     }
@@ -237,7 +242,7 @@ final class ListenerTest {
         return packet.getSocketAddress();
     }
 
-    /// Short packets form a class whose last ones outlast a pause of the test.
+    /// Short packets, because the queue keeps them for a second if the test pauses.
     private static void burst(
             Random random, DatagramSocket from, SocketAddress to, DatagramSocket receiver)
             throws IOException {

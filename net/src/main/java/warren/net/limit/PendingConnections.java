@@ -15,7 +15,7 @@ import warren.net.IpPrefix;
 /// idle connections from a few sources harm only those sources. Even against many sources, a
 /// joining node has as long as they need to open [#CAPACITY] connections. Thread-safe.
 public final class PendingConnections<T> {
-    /// Each connection costs a descriptor, a virtual thread and its buffers.
+    /// Each connection costs a descriptor, its threads and its buffers.
     static final int CAPACITY = 256;
 
     /// Oldest first.
