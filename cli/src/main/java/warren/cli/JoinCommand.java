@@ -63,6 +63,7 @@ final class JoinCommand {
                         arguments.values(Option.ENDPOINT),
                         arguments.has(Option.ALLOW_OVERLAP),
                         arguments.value(VIA));
+        PendingRestart.report(console);
         Membership membership;
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
@@ -74,7 +75,7 @@ final class JoinCommand {
             if (membership.alreadyMember()) {
                 console.out()
                         .println(
-                                "This node is already a member; no invitation was used up. `warren status` shows its connections.");
+                                "This node is already a member, and has reconnected if necessary; no invitation was used up. `warren status` shows its connections.");
             }
             MembershipText.print(membership, console.out());
         }

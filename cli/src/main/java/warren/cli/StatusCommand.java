@@ -39,6 +39,7 @@ final class StatusCommand {
         }
         Status status = console.client().status();
         print(console, status, json, console.out());
+        PendingRestart.report(console);
         if (arguments.has(CHECK)
                 && (!status.problems().isEmpty() || status.state() != Status.State.JOINED)) {
             console.printError(

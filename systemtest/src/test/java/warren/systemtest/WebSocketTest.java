@@ -181,6 +181,15 @@ final class WebSocketTest {
 
     @Test
     @Order(6)
+    void statusNoticesASettingThatNeedsARestart() {
+        assertEquals("", entry.warren("status").orFail().err());
+        entry.configure("websocket = 8443");
+        assertTrue(
+                entry.warren("status").orFail().err().contains("changed since the agent started"));
+    }
+
+    @Test
+    @Order(7)
     void leavingStopsTheProcess() {
         assertTrue(runsProcess(blocked));
         blocked.warren("leave", "--force").orFail();
