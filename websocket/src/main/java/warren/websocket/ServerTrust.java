@@ -46,20 +46,22 @@ final class ServerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        if (ServerCertificate.fingerprint(chain[0]).equals(fingerprint)) {
+        String actual = ServerCertificate.fingerprint(chain[0]);
+        if (actual.equals(fingerprint)) {
             return;
         }
         try {
             system().checkServerTrusted(chain, authType, socket);
         } catch (GeneralSecurityException | IOException e) {
             throw new CertificateException(
-                    "untrusted certificate issued by %s: %s, and %s"
+                    "untrusted certificate issued by %s: %s, and %s; it has #%s"
                             .formatted(
                                     printable(chain[0].getIssuerX500Principal().getName()),
                                     fingerprint == null
                                             ? "no fingerprint was given"
-                                            : "it has another fingerprint",
-                                    reason(e)),
+                                            : "the URL has another fingerprint",
+                                    reason(e),
+                                    actual),
                     e);
         }
     }

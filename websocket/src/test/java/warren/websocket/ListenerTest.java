@@ -360,8 +360,10 @@ final class ListenerTest {
         String untrusted =
                 assertThrows(IOException.class, () -> dial(other, distrusting)).getMessage();
         assertTrue(
-                untrusted.startsWith("untrusted certificate issued by CN=Warren: it has another"),
+                untrusted.startsWith(
+                        "untrusted certificate issued by CN=Warren: the URL has another"),
                 untrusted);
+        assertTrue(untrusted.endsWith("#" + url.fingerprint()), untrusted);
         String misnamed =
                 assertThrows(IOException.class, () -> dial(other.withHost("localhost"), trusting))
                         .getMessage();

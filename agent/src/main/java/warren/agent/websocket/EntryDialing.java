@@ -8,10 +8,11 @@ import warren.websocket.ProxySettings;
 public final class EntryDialing {
     /// What to do if no connection can be made.
     public static final String REMEDY =
-            "the entry point's `warren status` shows its problems and its URL, whose part after `#`"
-                    + " makes its certificate trusted; if this host needs an HTTP proxy, set `proxy` in "
+            "see the entry point's `warren status`; its URL must end with `#` and the fingerprint of"
+                    + " any untrusted certificate, also a reverse proxy's; if this host needs an HTTP"
+                    + " proxy, set `proxy` in "
                     + AgentConfig.FILE
-                    + " and restart the agent";
+                    + " and restart the agent, which does not see your shell's HTTPS_PROXY";
 
     private EntryDialing() {}
 

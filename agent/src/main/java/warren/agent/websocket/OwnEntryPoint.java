@@ -15,6 +15,7 @@ import warren.agent.store.StateDirectory;
 import warren.cluster.node.HostPort;
 import warren.control.Finding;
 import warren.net.Endpoint;
+import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.websocket.Settings;
 
@@ -119,6 +120,15 @@ final class OwnEntryPoint {
                 .toList();
     }
 
+    /// Such as a bridge's address, at which the derived URL would not arrive.
+    private boolean isInternal(IpAddress listener) {
+        HostPort at = HostPort.of(listener, config.tunnelPort());
+        return !listener.toInetAddress().isAnyLocalAddress()
+                && !PublicAddresses.isPublic(at)
+                && gossip.view().own().content().endpoints().stream()
+                        .noneMatch(it -> it.host().equals(at.host()));
+    }
+
     private @Nullable String conflict() {
         if (settings.webSocket() == null) {
             return settings.webSocketUrl() == null && settings.webSocketCertificate() == null
@@ -127,6 +137,9 @@ final class OwnEntryPoint {
         }
         if (settings.webSocketKey() != null && settings.webSocketCertificate() == null) {
             return "`websocket-key` needs `websocket-certificate`";
+        }
+        if (settings.webSocketUrl() == null && isInternal(settings.webSocket().address())) {
+            return "`websocket` names a private address that is no endpoint, so it needs `websocket-url`";
         }
         return config.relayMbit() == 0
                 ? "with `relay = off`, its clients reach no other member"

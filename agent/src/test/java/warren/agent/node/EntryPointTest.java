@@ -179,6 +179,7 @@ class EntryPointTest {
             textBlock =
                     """
                     websocket = 127.0.0.1:8080 | needs `websocket-url`
+                    websocket = 172.17.0.1:8080 | needs `websocket-url`
                     websocket-url = wss://a.example | `websocket` is not set
                     websocket = 443; relay = off | with `relay = off`
                     websocket = 443; websocket-key = /k.pem | needs `websocket-certificate`
