@@ -35,7 +35,7 @@ final class ProxyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "socks5://p:1", "https://u:p@p:1", "p:0", "p:1/path"})
+    @ValueSource(strings = {"", "socks5://p:1", "https://u:p@p:1", "p:0", "p:65536", "p:1/path"})
     void rejects(String text) {
         assertThrows(IllegalArgumentException.class, () -> HttpProxy.parse(text));
     }

@@ -21,7 +21,8 @@ import warren.net.WebSocketUrl;
 
 final class SettingsTest {
     @Test
-    void onlyRootReadsTheSecrets(@TempDir Path directory) throws IOException {
+    void onlyRootReadsTheSecrets(@TempDir Path parent) throws IOException {
+        Path directory = parent.resolve("websocket");
         Settings settings =
                 new Settings(
                         1,
@@ -41,6 +42,9 @@ final class SettingsTest {
                 "rw-------",
                 PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(directory.resolve(Settings.FILE))));
+        assertEquals(
+                "rwx------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
         assertFalse((settings + " " + settings.proxies() + settings.server()).contains("hunter2"));
     }
 

@@ -97,7 +97,8 @@ class WebSocketSimulationTest {
         pass(30);
         assertConnected(List.of());
 
-        passAbout(600); // long enough for every backoff to reach its maximum
+        // Long enough for every backoff to reach its maximum, and ending in any phase of it.
+        passAbout(600 + random.nextInt(300));
         assertConnected(List.of());
         for (SimulatedPaths node : internet.nodes()) {
             assertEquals(
