@@ -14,6 +14,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Set;
 import java.util.stream.Stream;
 import warren.agent.Agent;
 import warren.agent.config.AgentConfig;
@@ -22,6 +23,10 @@ import warren.agent.config.AgentConfig;
 /// no cluster, because that would change this machine's network, so the remaining classes that a
 /// node needs are loaded by name.
 final class AgentTraining {
+    /// Modules of which most agents need only a few classes. The whole cache counts as their
+    /// memory.
+    private static final Set<String> RARELY_USED = Set.of("warren.cli", "warren.websocket");
+
     private AgentTraining() {}
 
     static void main() throws IOException {
@@ -55,7 +60,7 @@ final class AgentTraining {
     private static void loadWarrenClasses() throws IOException {
         ModuleLayer layer = ModuleLayer.boot();
         for (ResolvedModule resolved : layer.configuration().modules()) {
-            if (resolved.name().startsWith("warren.") && !resolved.name().equals("warren.cli")) {
+            if (resolved.name().startsWith("warren.") && !RARELY_USED.contains(resolved.name())) {
                 load(layer.findModule(resolved.name()).orElseThrow(), resolved);
             }
         }
