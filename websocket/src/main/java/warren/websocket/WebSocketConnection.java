@@ -144,7 +144,11 @@ final class WebSocketConnection {
     /// Also sends the library's own replies, so that a peer that does not read them cannot queue
     /// more.
     private void decode(ByteBuffer bytes) throws IOException {
-        protocol.decode(bytes);
+        try {
+            protocol.decode(bytes);
+        } catch (RuntimeException e) { // for example, if a close frame's reason is not UTF-8
+            throw (IOException) new ProtocolException("invalid WebSocket data").initCause(e);
+        }
         if (replyQueued) {
             replyQueued = false;
             flush();

@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
+import java.net.ProtocolException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,11 @@ final class LimitsTest {
         assertEquals(
                 "HTTP headers too long",
                 assertThrows(IOException.class, () -> HttpHead.read(head)).getMessage());
+    }
+
+    @Test
+    void aCloseFrameWithInvalidTextIsAProtocolError() throws IOException {
+        assertThrows(ProtocolException.class, receiving("\210\3\3\350\377")::receive);
     }
 
     @Test
