@@ -16,6 +16,9 @@ final class ListenPort {
     /// The sockets that are bound but not yet given to the loops; empty if there are none.
     private List<UdpPort> bound = List.of();
 
+    /// The firewall mark of the sockets in [#bound].
+    private int boundMark;
+
     /// @param sockets one for each lane
     ListenPort(List<LaneSocket> sockets) {
         this.sockets = sockets;
@@ -40,12 +43,16 @@ final class ListenPort {
         if (bound.isEmpty() || bound.getFirst().port() != number) {
             release();
             bound = UdpPort.openGroup(number, sockets.size());
+            boundMark = 0;
         }
         try {
             for (UdpPort port : bound) {
-                port.mark(mark);
+                if (mark != boundMark) { // setting a mark needs CAP_NET_ADMIN, even if it is 0
+                    port.mark(mark);
+                }
                 grow(port);
             }
+            boundMark = mark;
         } catch (ErrnoException e) {
             release();
             throw e;
