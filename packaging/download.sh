@@ -36,8 +36,9 @@ download() {
 
 # Downloads the JDK into the cache, or says why not and fails. Only a verified, complete JDK gets its final name.
 download_jdk() (
-    architecture=$(uname -m)
-    architecture=${architecture/x86_64/x64}
+    architecture=$(userland_architecture)
+    architecture=${architecture/amd64/x64}
+    architecture=${architecture/arm64/aarch64}
     expected=${jdk_sha256[$architecture]:-}
     [[ $expected ]] || die "no JDK download is pinned for $architecture"
     url=$jdk_mirror/jdk-${jdk_version/+/%2B}/OpenJDK25U-jdk_${architecture}_linux_hotspot_${jdk_version/+/_}.tar.gz

@@ -5,6 +5,8 @@
 
 root=${root:?set by the script that sources this}
 
+# shellcheck source=packaging/architecture.sh
+. "$root/packaging/architecture.sh"
 # shellcheck source=packaging/jdk.sh
 . "$root/packaging/jdk.sh"
 # shellcheck source=packaging/packages.sh
@@ -42,7 +44,7 @@ want_library() {
 
 # Optional: a faster cipher for the userspace tunnel on x86-64.
 want_ipsec_mb() {
-    [[ $(uname -m) != x86_64 ]] || want_library libIPSec_MB libipsec-mb2 libipsec-mb1
+    [[ $(userland_architecture) != amd64 ]] || want_library libIPSec_MB libipsec-mb2 libipsec-mb1
 }
 
 need_cni_plugins() {
@@ -70,6 +72,7 @@ need_docker() {
 
 # Sets and exports JAVA_HOME to a JDK 25: one that is here, else the distribution's, else the pinned download.
 need_jdk() {
+    need_64_bit
     find_jdk jdk || want_package openjdk-25-jdk-headless temurin-25-jdk
     find_jdk jdk || download_jdk || true
     require_jdk jdk
@@ -124,7 +127,7 @@ build_product() {
     begin_build
     # Without the checks of ./dev, whose compiler plugin takes two thirds of the time.
     touch "$root/target/unchecked"
-    (cd "$root" && exec mvn -B -T2 -pl cli -am package -Dmaven.test.skip=true -Dspotless.check.skip=true \
+    (cd "$root" && exec mvn -B -pl cli -am package -Dmaven.test.skip=true -Dspotless.check.skip=true \
         -Derrorprone.run=-XDunchecked) \
         >"$log" 2>&1 </dev/null 9>&- || {
         grep -m 4 -E '[.]java:|Failed to exec|Could not' "$log" >&2

@@ -27,7 +27,8 @@ build_packages() (
     [[ $2 != quick ]] || stage_options=(--quick)
     [[ $2 == release ]] || format_options=(--fast-compression)
     shift 2
-    [[ $(uname -m) =~ ^(x86_64|aarch64)$ ]] || die "packages need an amd64 or arm64 machine"
+    need_64_bit
+    [[ $(userland_architecture) =~ ^(amd64|arm64)$ ]] || die "packages need an amd64 or arm64 machine"
     need_jdk
     need_jmods
     need_commands flock find strip unzip gzip tar
