@@ -12,6 +12,11 @@
   <artifactId>cli</artifactId>
   <name>Warren :: cli</name>
 
+  <properties>
+    <!-- These tests end before the optimizing compiler's work would pay off. -->
+    <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>warren</groupId>

@@ -13,6 +13,7 @@
   <name>Warren :: cluster</name>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- The optimizing compiler costs these tests more processor time than it saves. -->
     <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
   </properties>

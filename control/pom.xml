@@ -12,6 +12,11 @@
   <artifactId>control</artifactId>
   <name>Warren :: control</name>
 
+  <properties>
+    <!-- These tests end before the optimizing compiler's work would pay off. -->
+    <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>tools.jackson.core</groupId>

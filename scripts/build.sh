@@ -39,7 +39,7 @@ ready_for_tests() {
 build() {
     ready
     begin_build
-    maven -T2 package "$@" && end_build
+    maven package "$@" && end_build
 }
 
 # pom_property MODULE NAME: prints the value that the module's own pom.xml sets, if any.

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import warren.agent.api.NodeApi;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
@@ -27,6 +28,9 @@ import warren.net.IpPrefix;
 /// @param key what the agent knows it by, which is its name unless Docker attached it
 /// @param rule null for none
 record MemoryContainer(Agent agent, String key, String name, IpAddress address, String rule) {
+    /// Interface names by key. Hashing them for every check took a third of a simulation's time.
+    private static final Map<String, String> LINKS = new ConcurrentHashMap<>();
+
     static MemoryContainer start(Agent agent, String name, IpAddress wanted, String rule)
             throws IOException {
         String netns = "/run/netns/" + name;
@@ -66,6 +70,10 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
     }
 
     private String link() {
+        return LINKS.computeIfAbsent(key, _ -> hostInterface());
+    }
+
+    private String hostInterface() {
         return new Container(key, ContainerNames.of(name), Path.of("/"), null, address, "eth0")
                 .hostInterface();
     }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.StateSamples;
 import warren.cluster.join.JoinToken;
+import warren.cluster.node.FastCurves;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
 import warren.control.InviteRequest;
@@ -40,6 +42,7 @@ import warren.net.IpPrefix;
 
 /// In-memory agents start from the state of a format 1 cluster. Nodes `a` and `b` hold secret 3 and
 /// know that `e` is evicted; `c` and `e` hold secret 2.
+@ExtendWith(FastCurves.class)
 final class MigratedClusterTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;
