@@ -52,8 +52,8 @@
 
     <!-- What a test JVM gets beyond the defaults; a module adds to it by setting this property. -->
     <test.jvmArgs/>
-    <!-- Test tags to leave out: the contributor script sets it where there is no root. -->
-    <test.excludedGroups/>
+    <!-- Test tags to leave out. The default is the quick tier; ./dev sets it for the other tiers. -->
+    <test.excludedGroups>long,soak,root</test.excludedGroups>
     <!-- JVMs that share a module's test classes: more where most of them wait for timers and processes. -->
     <test.forks>1</test.forks>
     <!-- Whether test output goes to target/surefire-reports. The benchmarks print theirs. -->

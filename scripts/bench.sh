@@ -20,7 +20,7 @@ bench_nodes() {
         test=(-Dtest=AttachBenchmark)
     fi
     maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true \
-        -Dtest.nodeArgs= -Dtest.redirect=false "${test[@]}"
+        -Dtest.excludedGroups= -Dtest.nodeArgs= -Dtest.redirect=false "${test[@]}"
 }
 
 bench() {

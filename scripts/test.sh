@@ -5,22 +5,28 @@
 
 root=${root:?}
 
-# test_command [--all] [MODULE] [MAVEN_ARG...]
+# test_command [--quick|--all] [MODULE] [MAVEN_ARG...]
 test_command() {
-    local all='' excluded_tags=(long soak)
-    if [[ ${1:-} == --all ]]; then
+    local quick='' all='' excluded_tags=(long soak)
+    if [[ ${1:-} == --quick ]]; then
+        quick=yes
+        shift
+    elif [[ ${1:-} == --all ]]; then
         all=yes excluded_tags=(soak)
         shift
         set -- "$@" -Dwarren.seeds=100 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 \
             -Dwarren.containers=25 -Dwarren.paths=50
     fi
-    ((EUID == 0)) || excluded_tags+=(root)
-    ready_for_tests
+    [[ ! " $* " =~ \ --(quick|all)\  ]] || die "usage: ./dev test [--quick|--all] [MODULE] [ARG...]"
+    if [[ $quick ]] || ! is_root; then excluded_tags+=(root); fi
+    if [[ $quick ]]; then ready; else ready_for_tests; fi
     rm -rf "$root"/*/target/surefire-reports
     if [[ ${1:--} != -* ]]; then
         test_module "$@"
     elif selects_tests "$@"; then
         step Maven maven_tests "$@"
+    elif [[ $quick ]]; then
+        test_quick_tier "$@"
     else
         test_project "$@"
     fi
@@ -31,15 +37,20 @@ selects_tests() { [[ " $*" =~ \ (-Dtest=|-Dgroups=|-pl|--projects) ]]; }
 
 # Maven continues after a failed test, so that all modules report. A crashed fork still makes it fail.
 maven_tests() {
-    maven -T2 verify -Dmaven.test.failure.ignore=true -Dsurefire.failIfNoSpecifiedTests=false \
+    maven verify -Dmaven.test.failure.ignore=true -Dsurefire.failIfNoSpecifiedTests=false \
         -Dwarren.seed="${WARREN_SEED:?}" -Dtest.excludedGroups="$(IFS=, && echo "${excluded_tags[*]}")" "$@"
 }
 
 all_modules() { sed -n 's,.*<module>\(.*\)</module>,\1,p' "$root/pom.xml"; }
 
-# plan_tests MODULE...: records which tests must report a result, and which are excluded by a tag.
+# plan_tests MODULE...: records which tests must report a result, and which are excluded by a tag. A quick run does
+# not list the hundreds of tests of the other tiers.
 plan_tests() {
     local tag
+    if [[ $quick ]]; then
+        list_tests expected '' "!(kernel$(printf ' | %s' "${excluded_tags[@]}"))" "$@"
+        return
+    fi
     list_tests expected '' 'any() | none()' "$@" || return
     for tag in "${excluded_tags[@]}"; do list_tests excluded "tag $tag" "$tag" "$@" || return; done
 }
@@ -55,6 +66,15 @@ test_module() {
     done
     excluded_tags+=(kernel)
     step "listing the tests" plan_tests "${modules[@]}"
+}
+
+# The same tests as a plain `mvn verify`.
+test_quick_tier() {
+    local modules
+    step Maven maven_tests "$@" || return
+    mapfile -t modules < <(all_modules)
+    step "listing the tests" plan_tests "${modules[@]}"
+    say "this was the quick tier; sudo ./dev test adds the linters, the fuzzer and the tests that need root or a guest"
 }
 
 test_project() {

@@ -40,13 +40,14 @@ final class AgentCommand {
 
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
+        int port = arguments.number(PORT, 0, 1, MAX_PORT); // usage errors do not need root
         Agent.prepare();
         AgentConfig config = AgentConfig.load(AgentConfig.FILE);
         String link = arguments.value(INTERFACE);
         if (link != null) {
             config = config.withInterface(link);
         }
-        config = config.withTunnelPort(arguments.number(PORT, config.tunnelPort(), 1, MAX_PORT));
+        config = config.withTunnelPort(arguments.has(PORT) ? port : config.tunnelPort());
         try {
             Agent.run(config, arguments.has(VERBOSE));
             return Exit.DONE;

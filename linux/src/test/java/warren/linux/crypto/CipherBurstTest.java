@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
-import warren.linux.Processes;
 import warren.linux.testing.Allocation;
 import warren.linux.testing.LeakCheck;
 
-/// Needs libIPSec_MB, which `./dev` installs as root: without it these tests fail as root, and are
-/// skipped otherwise. The library is x86-only.
+/// Needs libIPSec_MB, which `./dev` installs as root: without it these tests are skipped, and
+/// [IpsecMbInstalledTest] fails. The library is x86-only.
 @ExtendWith(LeakCheck.class)
 @EnabledIfSystemProperty(named = "os.arch", matches = "amd64")
 final class CipherBurstTest {
@@ -39,9 +38,7 @@ final class CipherBurstTest {
 
     @BeforeAll
     static void isInstalled() {
-        assumeTrue(
-                IpsecMb.load().isPresent() || Processes.isRoot(),
-                "no libIPSec_MB here, and no root to install it");
+        assumeTrue(IpsecMb.load().isPresent(), "no libIPSec_MB here");
     }
 
     @AfterEach

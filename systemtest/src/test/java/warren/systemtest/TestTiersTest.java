@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.lab.Command;
+
+/// The tags that each command of `./dev` excludes, from the real scripts with Maven replaced.
+/// Maven's default is the quick tier, so a command that relied on it would silently lose tests.
+final class TestTiersTest {
+    private static final String HARNESS =
+            """
+            set -u
+            root=$1 WARREN_SEED=1
+            cp ../pom.xml "$root"
+            for script in junit test soak bench; do . ../scripts/$script.sh; done
+            for stub in is_root ready ready_for_tests say record_reports list_tests; do
+                eval "$stub() { :; }"
+            done
+            step() { "${@:2}"; }
+            maven() { printf '%s\\n' "$@" | sed -n 's/^-Dtest.excludedGroups=\\(.*\\)/[\\1]/p'; }
+            eval "$2"
+            """;
+
+    @TempDir Path root;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "test_command --quick | [long,soak,root]",
+                "test_command -Dtest=A | [long,soak]",
+                "is_root() { false; }; test_command -Dtest=A | [long,soak,root]",
+                "test_command --all -Dtest=A | [soak]",
+                "integration_command | [soak]",
+                "soak_large | []",
+                "bench_nodes cni | []"
+            })
+    void eachCommandChoosesItsTags(String command, String excluded) {
+        assertEquals(excluded, run(command));
+    }
+
+    @Test
+    void theQuickTierIsMavensDefaultAndInstallsNoTestTools() {
+        assertEquals(
+                run(". ../scripts/build.sh; echo \"[$(pom_property . test.excludedGroups)]\""),
+                run("ready_for_tests() { exit 1; }; test_command --quick"));
+    }
+
+    private String run(String command) {
+        return Command.run("bash", "-c", HARNESS, "bash", root.toString(), command)
+                .orFail()
+                .out()
+                .strip();
+    }
+}
