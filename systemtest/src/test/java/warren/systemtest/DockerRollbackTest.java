@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Docker;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -16,14 +17,17 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("long")
 final class DockerRollbackTest {
-    private final String old = Fixtures.path("old-release", "110ed4d3");
 
     @AutoClose private final Lan lan = new Lan();
-    private final WarrenNode node = new WarrenNode(lan.machine("a", 1), old);
-    @AutoClose private final Docker docker = new Docker(node.machine());
+    private WarrenNode node;
+    @AutoClose private Docker docker;
 
-    @Test
-    void containersSurviveAnUpgradeAndARollback() {
+    @ParameterizedTest
+    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    void containersSurviveAnUpgradeAndARollback(String release) {
+        String old = Fixtures.path("old-release", release);
+        node = new WarrenNode(lan.machine("a", 1), old);
+        docker = new Docker(node.machine());
         docker.start();
         node.init();
         node.warren("docker", "enable").orFail();

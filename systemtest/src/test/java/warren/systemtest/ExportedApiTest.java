@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,16 +26,17 @@ final class ExportedApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "110ed4d3"})
+    @ValueSource(strings = {"3e15212", "110ed4d3", "44c7da73"})
     void everyPublicMemberStillExists(String release) throws IOException {
         assertEquals("", missing(release, member -> !member.startsWith(ExportedApi.COMPONENTS)));
     }
 
-    @Test
-    void recordsKeepTheirComponents() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    void recordsKeepTheirComponents(String release) throws IOException {
         assertEquals(
                 "",
-                missing("110ed4d3", member -> member.startsWith(ExportedApi.COMPONENTS)),
+                missing(release, member -> member.startsWith(ExportedApi.COMPONENTS)),
                 "changing these components breaks record patterns; add a new type instead");
     }
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.ControlClient;
 import warren.control.InitRequest;
 import warren.control.LeaveRequest;
@@ -23,22 +25,25 @@ import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// Commits 3e15212 and 110ed4d3 and the current build in one cluster. Each node has one container.
+/// Commit 3e15212, a later release and the current build in one cluster. Each node has a container.
 @Tag("root")
 @Tag("long")
 final class MixedVersionsTest {
     private final String old = Fixtures.path("old-release", "3e15212");
-    private final String previous = Fixtures.path("old-release", "110ed4d3");
     private final String current = Dist.launcher();
 
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode a = new WarrenNode(lan.machine("a", 1), old);
     private final WarrenNode b = new WarrenNode(lan.machine("b", 2), current);
-    private final WarrenNode c = new WarrenNode(lan.machine("c", 3), previous);
-    private final List<WarrenNode> nodes = List.of(a, b, c);
+    private WarrenNode c;
+    private List<WarrenNode> nodes;
 
-    @Test
-    void joinRotateUpgradeAndRollBack() {
+    @ParameterizedTest
+    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    void joinRotateUpgradeAndRollBack(String release) {
+        String previous = Fixtures.path("old-release", release);
+        c = new WarrenNode(lan.machine("c", 3), previous);
+        nodes = List.of(a, b, c);
         a.init();
         b.join(a);
         c.startAgent();

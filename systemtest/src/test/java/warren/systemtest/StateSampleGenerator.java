@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
+import warren.control.ControlClient;
 import warren.control.TrustRequest;
 import warren.lab.WarrenNode;
 
@@ -115,6 +116,44 @@ final class StateSampleGenerator {
             copyFiles(
                     node.machine().file("/run/migrated"),
                     Path.of("target/state/110ed4d3/migrated"));
+        }
+    }
+
+    /// `gateway` is an entry point with two devices. It joins at a URL that is in no record, and
+    /// exchanges a grant with `a` in each direction.
+    @Test
+    void devicesRulesAndEntryPoints() throws IOException {
+        try (OldCluster cluster = new OldCluster("44c7da73")) {
+            cluster.form("websocket = 443\n");
+            WarrenNode seed = cluster.a;
+            WarrenNode node = new WarrenNode(cluster.lan.machine("gateway", 5), cluster.launcher);
+            node.machine().sh("ip addr add 192.168.0.6/24 dev eth0");
+            node.configure("websocket = 443");
+            node.startAgent();
+            String via = seed.ask(ControlClient::webSocket).url().replace("#", "/via#");
+            node.warrenReading(seed.invitation(), "join", "-", "--name", "gateway", "--via", via)
+                    .orFail();
+            node.awaitAlivePeers(2);
+            node.warren("network", "create", "backend").orFail();
+            node.container("api", "10.100.0.7", "cache,*:8080");
+            seed.container("cache", "10.100.0.8", "api");
+            node.awaitPing("api", "10.100.0.8");
+            seed.awaitPing("cache", "10.100.0.7");
+            String laptop = node.warren("device", "add", "laptop").orFail().out();
+            node.warren("device", "add", "phone", "--network", "backend", "--ttl", "8h").orFail();
+
+            ObjectNode reported = (ObjectNode) node.json("status");
+            reported.put("time", Instant.now().toString()).put("via", via).put("laptop", laptop);
+            reported.put("seed", seed.ask(ControlClient::status).node().id());
+            reported.set("devices", node.json("device", "list"));
+            cluster.status.put(node, reported);
+            for (WarrenNode each : List.of(node, cluster.b)) {
+                each.stopAgent("TERM");
+                save(cluster, each, "44c7da73");
+            }
+            copyFiles(
+                    node.machine().file("/run/warren/backup"),
+                    Path.of("target/state/44c7da73/gateway-backup"));
         }
     }
 

@@ -36,7 +36,7 @@ final class FrozenStateTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"4000774, true", "3e15212, false", "110ed4d3, false"})
+    @CsvSource({"4000774, true", "3e15212, false", "110ed4d3, false", "44c7da73, false"})
     void loadsCompletely(String commit, boolean flat) throws IOException {
         String sample = commit + "/b";
         JsonNode status = StateSamples.status(sample, "");
@@ -71,14 +71,7 @@ final class FrozenStateTest {
                         .map(it -> it.name() + " " + it.evicted())
                         .toList());
 
-        Containers containers =
-                new Containers(
-                        files.directory(),
-                        new FakeAttacher(null),
-                        cluster.id(),
-                        cluster.network(),
-                        node.identity().id(),
-                        new Random(1));
+        Containers containers = containers(files);
         assertEquals("{web=10.100.200.2}", containers.allocations().toString());
         assertEquals(node.own().content().claims(), containers.claims());
         assertNotNull(containers.hostAddress());
@@ -129,5 +122,24 @@ final class FrozenStateTest {
         assertEquals(
                 StateSamples.contents(StateSamples.path("3e15212/b")),
                 StateSamples.contents(directory));
+    }
+
+    @Test
+    void containersKeepTheirAccessRules() throws IOException {
+        Containers containers = containers(StateSamples.copy("44c7da73/gateway", directory));
+        assertEquals(
+                List.of("api admits cache, *:8080"),
+                containers.all().stream().map(it -> it.title() + " admits " + it.rule()).toList());
+    }
+
+    private static Containers containers(NodeFiles files) throws IOException {
+        SavedNode node = files.load();
+        return new Containers(
+                files.directory(),
+                new FakeAttacher(null),
+                node.cluster().id(),
+                node.cluster().network(),
+                node.identity().id(),
+                new Random(1));
     }
 }

@@ -28,12 +28,12 @@ final class WireSamplesTest {
         }
 
         String decode() {
-            return ExtensionDecoder.decode(format(), bytes());
+            return EntryPointDecoder.decode(format(), bytes());
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3"})
+    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73"})
     void samplesDecodeAsTheyDidForTheirWriter(String release) throws IOException {
         for (Sample sample : samples(release)) {
             assertEquals(sample.columns().get(2), sample.decode(), sample.format());
@@ -41,7 +41,7 @@ final class WireSamplesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3e15212, 11", "0.1.0, 14", "110ed4d3, 14"})
+    @CsvSource({"3e15212, 11", "0.1.0, 14", "110ed4d3, 14", "44c7da73, 14"})
     void everyDatagramTypeHasASample(String release, long types) throws IOException {
         assertEquals(
                 types,
@@ -53,7 +53,12 @@ final class WireSamplesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3e15212, , false", "0.1.0, 0.1.0, true", "110ed4d3, 0.1.0, true"})
+    @CsvSource({
+        "3e15212, , false",
+        "0.1.0, 0.1.0, true",
+        "110ed4d3, 0.1.0, true",
+        "44c7da73, 0.1.0, true"
+    })
     void recordsCarryVersionAndCapabilities(
             String release, @Nullable String version, boolean capable) throws IOException {
         NodeRecord record = (NodeRecord) NodeRecord.parse(first(release, "record").bytes());

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.access;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateSamples;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.net.IpAddress;
+
+/// Reads the grant messages and files that 44c7da73 wrote.
+final class GrantSamplesTest {
+    private static final String SAMPLE = "44c7da73/gateway";
+
+    @TempDir Path directory;
+
+    @Test
+    void messagesKeepTheirLayout() throws IOException {
+        NamedAddress web = new NamedAddress("web", IpAddress.parse("10.100.0.2"));
+        NamedAddress api = new NamedAddress("api", IpAddress.parse("10.100.200.3"));
+        List<GrantMessage> messages =
+                List.of(
+                        new GrantMessage.Request(1, 2, Set.of(web, api), Set.of(web)),
+                        new GrantMessage.Granted(3, 4, Set.of(api)),
+                        new GrantMessage.Retry(5, -6),
+                        new GrantMessage.Recall());
+        List<String> lines =
+                Files.readAllLines(Path.of("src/test/resources/wire/44c7da73/grants.txt"));
+        assertEquals(messages.size(), lines.size());
+        for (int i = 0; i < lines.size(); i++) {
+            byte[] sample = Base64.getDecoder().decode(lines.get(i));
+            assertEquals(messages.get(i), GrantMessage.parse(sample));
+            assertArrayEquals(sample, messages.get(i).encode());
+        }
+    }
+
+    @Test
+    void keepsIssuedGrants() throws IOException {
+        assertEquals(grantWithNodeA("api", "10.100.0.7"), load(SAMPLE, NodeFiles.GRANTS));
+    }
+
+    @Test
+    void keepsHeldGrants() throws IOException {
+        assertEquals(
+                grantWithNodeA("cache", "10.100.0.8"), load(SAMPLE + "-backup", "grants-held"));
+    }
+
+    private Map<NodeId, Set<NamedAddress>> load(String sample, String file) throws IOException {
+        NodeId self = NodeId.parse(StateSamples.id(SAMPLE));
+        return new GrantsFile(StateSamples.copy(sample, directory).directory(), file, self).load();
+    }
+
+    private static Map<NodeId, Set<NamedAddress>> grantWithNodeA(String name, String address) {
+        return Map.of(
+                NodeId.parse(StateSamples.status(SAMPLE, "/seed").stringValue()),
+                Set.of(new NamedAddress(name, IpAddress.parse(address))));
+    }
+}
