@@ -60,9 +60,17 @@ public interface Loop {
 
     /// Runs `work` on the loop and waits for its result. If called on the loop itself, runs it
     /// directly.
+    ///
+    /// Work that has not started within `timeout` is cancelled and never runs. Work that has
+    /// started cannot be cancelled, so the caller waits a quarter longer. If that passes too,
+    /// the exception says that the work may still take effect.
     <T> T call(Work<T> work, Duration timeout) throws IOException;
 
-    /// The same for work without a result.
+    /// Like [#call], but the work stays queued when the caller stops waiting. Use it for cleanup
+    /// that the caller will not request again, such as freeing a removed container's address.
+    <T> T callEvenIfLate(Work<T> work, Duration timeout) throws IOException;
+
+    /// Like [#call], for work without a result.
     default void run(Task task, Duration timeout) throws IOException {
         boolean _ = call(task.asWork(), timeout);
     }

@@ -2,16 +2,12 @@
 package warren.agent.host;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A loop on a thread of its own.
@@ -82,48 +78,28 @@ final class ThreadLoop implements Loop {
 
     @Override
     public <T> T call(Work<T> work, Duration timeout) throws IOException {
-        if (Thread.currentThread().equals(thread)) {
-            return work.run();
-        }
-        CompletableFuture<T> result = new CompletableFuture<>();
+        return isCurrent() ? work.run() : submit(work).awaitOrCancel(timeout);
+    }
+
+    @Override
+    public <T> T callEvenIfLate(Work<T> work, Duration timeout) throws IOException {
+        return isCurrent() ? work.run() : submit(work).await(timeout);
+    }
+
+    private boolean isCurrent() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    private <T> PendingCall<T> submit(Work<T> work) throws IOException {
+        PendingCall<T> call = new PendingCall<>(thread.getName(), work);
         try {
-            if (stopping || !queue.offer(completing(work, result), 1, TimeUnit.SECONDS)) {
+            if (stopping || !queue.offer(call, 1, TimeUnit.SECONDS)) {
                 throw new IOException("the agent is stopping or overloaded");
             }
-            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return call;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw interrupted(e);
-        } catch (TimeoutException e) {
-            throw new IOException(thread.getName() + " did not respond in time", e);
-        } catch (ExecutionException e) {
-            throw cause(e);
+            throw PendingCall.interrupted(e);
         }
-    }
-
-    private static InterruptedIOException interrupted(InterruptedException e) {
-        InterruptedIOException interrupted = new InterruptedIOException("interrupted");
-        interrupted.initCause(e);
-        return interrupted;
-    }
-
-    private static <T> Task completing(Work<T> work, CompletableFuture<T> result) {
-        return () -> {
-            try {
-                result.complete(work.run());
-            } catch (IOException | RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        };
-    }
-
-    private static IOException cause(ExecutionException e) {
-        return switch (e.getCause()) {
-            case IOException io -> io;
-            case RuntimeException bug -> throw bug;
-            case null -> new IOException(e);
-            default -> new IOException(e.getCause());
-        };
     }
 
     private void runLoop() {

@@ -96,6 +96,7 @@ record DeviceApiHandler(
                             gossip.networks().table());
             requireRoom(name, key, network);
 
+            PublicKey gatewayKey = reconciler.call(() -> new X25519().publicKey(devices.key()));
             Device device = admit(name, key, network, ttl);
             var file =
                     new WgQuickFile(
@@ -103,7 +104,7 @@ record DeviceApiHandler(
                             given == null ? generated : null,
                             network.prefix(),
                             request.noDns() ? null : Names.DOMAIN,
-                            reconciler.call(() -> new X25519().publicKey(devices.key())),
+                            gatewayKey,
                             endpoint.address());
             return new NewDevice(status(device), file.text(), endpoint.warnings());
         } finally {
@@ -145,26 +146,45 @@ record DeviceApiHandler(
         }
     }
 
-    /// Leaves nothing behind unless the device can connect.
+    /// Leaves nothing behind unless the device can connect. No step that can fail may follow,
+    /// because the device's private key would be lost.
     private Device admit(
             String name, PublicKey key, ContainerNetwork network, @Nullable Duration ttl)
             throws IOException {
-        String allocation = Device.allocation(name);
-        IpAddress address = attachments.reserve(allocation, network.wish(null));
-        Device device =
-                new Device(
-                        name,
-                        key,
-                        new PresharedKey(Devices.randomKey(host.random())),
-                        address,
-                        names.title(network),
-                        ttl == null ? null : DeviceRequests.expiry(host.instant(), ttl));
         try {
-            reconciler.run(() -> devices.add(device));
+            IpAddress address = attachments.reserve(Device.allocation(name), network.wish(null));
+            Device device =
+                    new Device(
+                            name,
+                            key,
+                            new PresharedKey(Devices.randomKey(host.random())),
+                            address,
+                            names.title(network),
+                            ttl == null ? null : DeviceRequests.expiry(host.instant(), ttl));
+            reconciler.run(() -> connect(device));
+            return device;
         } catch (IOException e) {
-            attachments.release(allocation);
+            try {
+                reconciler.runEvenIfLate(() -> rollBack(name));
+            } catch (IOException late) {
+                e.addSuppressed(late);
+            }
             throw e;
         }
+    }
+
+    /// Runs on the reconcile loop, and so after any step of [#admit] that has timed out.
+    private void rollBack(String name) throws IOException {
+        if (devices.all().stream().anyMatch(it -> it.name().equals(name))) {
+            Device _ = reconciler.removeDevice(() -> devices.remove(name));
+        } else {
+            attachments.release(Device.allocation(name));
+        }
+    }
+
+    /// Runs on the reconcile loop.
+    private void connect(Device device) throws IOException {
+        devices.add(device);
         reconciler.passNow();
         Finding problem =
                 Stream.concat(
@@ -174,10 +194,8 @@ record DeviceApiHandler(
                         .findFirst()
                         .orElse(null);
         if (problem != null) {
-            Device _ = reconciler.changeDevices(() -> devices.remove(name));
             throw Refusal.of("cannot add the device: " + problem.cause(), problem.remedy());
         }
-        return device;
     }
 
     private static boolean blocksDevices(Finding problem) {
@@ -201,7 +219,7 @@ record DeviceApiHandler(
     @Override
     public synchronized DeviceStatus remove(DeviceRef request) throws IOException {
         DeviceStatus removed =
-                reconciler.changeDevices(() -> status(devices.remove(request.name())));
+                reconciler.removeDevice(() -> status(devices.remove(request.name())));
         Finding problem = gateway.removalProblem();
         if (problem != null) {
             throw new IOException(problem.line());

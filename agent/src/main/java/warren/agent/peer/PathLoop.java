@@ -121,7 +121,8 @@ public final class PathLoop {
 
     /// Stops the relay, whose process otherwise outlives the agent.
     public void stopRelay() throws IOException {
-        loop.run(registrar::end);
+        Loop.Task end = registrar::end;
+        boolean _ = loop.callEvenIfLate(end.asWork(), Loop.TIMEOUT);
     }
 
     /// The ports between which the ruleset redirects probes.

@@ -255,15 +255,18 @@ public final class Attachments {
     public void setNames(Map<String, ContainerNames> names) throws IOException {
         if (step.setNames(names)) {
             reconciler.wake(); // for the resolvers inside the containers
-            reconciler.run(containers::save);
+            reconciler.runEvenIfLate(containers::save);
         }
     }
 
     /// Releases the key's link and address.
     public void release(String key) throws IOException {
-        detach(key);
-        run(() -> containers.release(key));
-        reconciler.wake();
+        reconciler.runEvenIfLate(
+                () -> {
+                    detach(key);
+                    run(() -> containers.release(key));
+                    reconciler.wake();
+                });
     }
 
     /// Runs work on the reconcile loop, and updates the map afterwards.
@@ -393,8 +396,11 @@ public final class Attachments {
     /// Undoes [#attachLink]. Returns before the ruleset is updated, which is safe because a deleted
     /// link sends nothing.
     public void detachLink(String name) throws IOException {
-        boolean _ = call(() -> containers.detach(name));
-        reconciler.wake();
+        reconciler.runEvenIfLate(
+                () -> {
+                    boolean _ = call(() -> containers.detach(name));
+                    reconciler.wake();
+                });
     }
 
     /// Like [#detach] for each name, with one pass per batch.

@@ -173,7 +173,7 @@ public final class Reconciler {
 
     /// Runs a full pass now and waits for it.
     public void passNow() throws IOException {
-        run(this::fullPass);
+        runEvenIfLate(this::fullPass);
     }
 
     /// Changes which subnets are trusted.
@@ -189,11 +189,11 @@ public final class Reconciler {
                 });
     }
 
-    /// Changes the devices and runs a full pass.
-    public <T> T changeDevices(Loop.Work<T> change) throws IOException {
-        return call(
+    /// Removes a device and runs a full pass, even if the caller stops waiting.
+    public <T> T removeDevice(Loop.Work<T> removal) throws IOException {
+        return callEvenIfLate(
                 () -> {
-                    T result = change.run();
+                    T result = removal.run();
                     fullPass();
                     return result;
                 });
@@ -206,6 +206,15 @@ public final class Reconciler {
 
     public void run(Loop.Task work) throws IOException {
         loop.run(work, TIMEOUT);
+    }
+
+    /// See [Loop#callEvenIfLate].
+    private <T> T callEvenIfLate(Loop.Work<T> work) throws IOException {
+        return loop.callEvenIfLate(work, TIMEOUT);
+    }
+
+    public void runEvenIfLate(Loop.Task work) throws IOException {
+        boolean _ = callEvenIfLate(work.asWork());
     }
 
     /// Reads the tunnel's counters now, so that [PathLoop#contact] is current.

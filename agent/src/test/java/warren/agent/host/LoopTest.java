@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.host;
 
+import java.util.concurrent.Semaphore;
+import java.util.ArrayList;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -106,6 +109,35 @@ class LoopTest {
     }
 
     @Test
+void workThatTimesOutInTheQueueRunsOnlyIfItIsCleanup() throws IOException {
+start(now -> now + LONG_NANOS);
+Semaphore stall = new Semaphore(0);
+List<String> ran = new ArrayList<>();
+loop.offer(stall::acquireUninterruptibly);
+
+assertThrows(IOException.class, () -> loop.call(() -> ran.add("change"), Duration.ZERO));
+assertThrows(IOException.class, () -> loop.callEvenIfLate(() -> ran.add("cleanup"), Duration.ZERO));
+stall.release();
+
+assertEquals(List.of("cleanup"), loop.call(() -> ran, TIMEOUT));
+}
+
+@Test
+void workThatHasStartedIsNotReportedAsCancelled() {
+start(now -> now + LONG_NANOS);
+Semaphore stall = new Semaphore(0);
+Loop.Task work = stall::acquireUninterruptibly;
+var call = new PendingCall<>("loop", work.asWork());
+loop.offer(call);
+Eventually.holds("the work has started", stall::hasQueuedThreads);
+
+IOException e = assertThrows(IOException.class, () -> call.awaitOrCancel(Duration.ZERO));
+stall.release();
+
+assertTrue(e.getMessage().endsWith("may still take effect"), e.getMessage());
+}
+
+@Test
     void workOnTheLoopMayCallTheLoop() throws IOException {
         start(now -> now + LONG_NANOS);
         assertEquals(7, loop.call(() -> loop.call(() -> 7, TIMEOUT), TIMEOUT));

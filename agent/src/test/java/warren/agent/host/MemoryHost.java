@@ -149,6 +149,12 @@ public final class MemoryHost implements Host {
         loops.get(loop).stall(stalled);
     }
 
+/// Lets a number of calls to a loop succeed, and makes all later calls time out.
+///
+/// @param started whether the work of the first call that times out still runs
+public void timeOutAfter(String loop, long calls, boolean started) {
+loops.get(loop).timeOutAfter(calls, started); }
+
     @Override
     public RandomGenerator random() {
         return network.random();

@@ -19,6 +19,12 @@ final class SteppedLoop implements Loop {
     private boolean stalled;
     private long dueNanos;
 
+/// How many more calls succeed before all of them time out.
+private long callsInTime = Long.MAX_VALUE;
+
+/// Whether the work of the next call that times out has started, and so still runs.
+private boolean lateCallStarted;
+
     /// The time of the next planned step. Steps planned for another time do nothing.
     private long plannedNanos = Long.MAX_VALUE;
 
@@ -45,7 +51,10 @@ final class SteppedLoop implements Loop {
         return running;
     }
 
-    void stall(boolean now) {
+    void timeOutAfter(long calls, boolean started) {
+callsInTime = calls; lateCallStarted = started; }
+
+void stall(boolean now) {
         stalled = now;
         plan();
     }
@@ -71,6 +80,13 @@ final class SteppedLoop implements Loop {
 
     @Override
     public <T> T call(Work<T> work, Duration timeout) throws IOException {
+return callNow(work, lateCallStarted); }
+
+@Override
+public <T> T callEvenIfLate(Work<T> work, Duration timeout) throws IOException {
+return callNow(work, true); }
+
+private <T> T callNow(Work<T> work, boolean runsIfLate) throws IOException {
         if (stalled) {
             throw new AssertionError("waits for a stalled loop");
         }
@@ -80,7 +96,12 @@ final class SteppedLoop implements Loop {
         if (busy) {
             return work.run();
         }
-        drain();
+        if (callsInTime-- <= 0) {
+lateCallStarted = false;
+if (runsIfLate) { offer(work::run); }
+throw new IOException("the loop did not respond in time");
+}
+drain();
         busy = true;
         try {
             return work.run();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -243,7 +244,28 @@ class DevicesTest {
         assertEquals("[]", problems());
     }
 
-    @Test
+    @ParameterizedTest
+@ValueSource(booleans = {false, true})
+void nothingRemainsWhicheverStepTimesOut(boolean started) throws IOException {
+String before = everything();
+int calls = 0;
+for (; !addsWithin(calls, started); calls++) {
+agents.pass(Duration.ofSeconds(1));
+assertEquals(before, everything(), "timeout after " + calls + " calls");
+}
+
+assertNotEquals(0, calls);
+assertEquals(List.of("laptop"), names());
+}
+
+private boolean addsWithin(int calls, boolean started) {
+gateway.host().timeOutAfter("reconcile", calls, started);
+try { api().add(named("laptop")); return true; }
+catch (IOException e) { assertTrue(e.getMessage().contains("in time"), e.getMessage()); return false; }
+finally { gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false); }
+}
+
+@Test
     void warrensOwnPortsAreRefused() throws IOException {
         gateway.configure("device-port = 51822\n");
 

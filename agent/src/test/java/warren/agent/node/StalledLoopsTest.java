@@ -63,7 +63,22 @@ class StalledLoopsTest {
         b.restart();
     }
 
-    @Test
+    /// Engines do not repeat these requests.
+@Test
+void cleanupThatTimesOutStillHappens() throws IOException {
+Attachments attachments = a.daemon().running().components().attachments;
+var _ = attachments.reserve("held", null);
+
+a.host().timeOutAfter("reconcile", 0, false);
+assertThrows(IOException.class, () -> attachments.release("held"));
+assertThrows(IOException.class, () -> attachments.detachLink("a"));
+a.host().timeOutAfter("reconcile", Long.MAX_VALUE, false);
+agents.pass(Duration.ofSeconds(1));
+
+assertEquals(Map.of(), attachments.reserved());
+}
+
+@Test
     void aNameReachesOtherNodesDuringAPass() throws IOException {
         Attachments attachments = a.daemon().running().components().attachments;
         stall(true, "reconcile");
