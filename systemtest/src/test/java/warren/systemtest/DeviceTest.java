@@ -88,18 +88,19 @@ final class DeviceTest {
                                 new DeviceRequest(name, network, null, "10.9.0.1", false, ttl)));
     }
 
-    @Test
+    /// Binds a port on all addresses of the gateway.
+private static Running holdUdpPort(int port) {
+Machine machine = gateway.machine();
+Running holder = machine.start(machine.file("/run/holder-" + port), "perl", "-MIO::Socket", "-e",
+"$s = IO::Socket::INET->new(LocalPort => %d, Proto => 'udp') or die; sleep".formatted(port));
+Await.until("the port is taken", () -> machine.sh("ss -Hlun").contains(":" + port + " "));
+return holder; }
+
+@Test
     @Order(1)
     void aPortInUseIsRefused() {
         Machine machine = gateway.machine();
-        Running holder =
-                machine.start(
-                        machine.file("/run/holder.log"),
-                        "perl",
-                        "-MIO::Socket",
-                        "-e",
-                        "$s = IO::Socket::INET->new(LocalPort => 51823, Proto => 'udp') or die; sleep");
-        Await.until("the port is taken", () -> machine.sh("ss -Hlun").contains(":51823"));
+        Running holder = holdUdpPort(51823);
 
         Command.Result result = gateway.warren("device", "add", "laptop");
         holder.signal("KILL");
@@ -359,8 +360,38 @@ final class DeviceTest {
         stream.signal("KILL");
     }
 
-    @Test
-    @Order(8)
+    /// The iptables rule stands in for ufw.
+@Test @Order(8)
+void namesResolveAlthoughPort53IsTakenOrTheFailureIsReported() {
+Machine machine = gateway.machine();
+laptop.up(file);
+gateway.stopAgent("TERM");
+Running dnsServer = holdUdpPort(53);
+Running fallback = holdUdpPort(61053);
+machine.sh("iptables -A INPUT -i wrdev -j DROP");
+gateway.startAgent();
+
+String problem = "devices cannot resolve names";
+assertTrue(add("guest", null, null).warnings().toString().contains(problem));
+assertTrue(gateway.ask(ControlClient::status).jsonText().contains(problem));
+Explanation doctor = gateway.ask(ControlClient::doctor);
+assertFalse(doctor.good());
+assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
+
+fallback.signal("KILL");
+Await.until("the port is free", () -> !machine.sh("ss -Hlunp sport 61053").contains("perl"));
+gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
+laptop.awaitPing("db.warren.internal");
+assertEquals(WEB, laptop.machine().sh("dig +short +tcp web.warren.internal").strip());
+assertFalse(gateway.ask(ControlClient::status).jsonText().contains("dns"));
+
+machine.sh("nft 'table inet own { chain own { type filter hook input priority 0; udp dport 61053 drop; }; }'");
+gateway.await("status names the port", agent -> !laptop.reaches("db.warren.internal") && agent.status().jsonText().contains("allow UDP and TCP port 61053"));
+machine.sh("nft delete table inet own; iptables -D INPUT -i wrdev -j DROP");
+dnsServer.signal("KILL");
+}
+
+@Test @Order(9)
     void theFileSurvivesARebootAndTeardownRemovesTheInterface() {
         laptop.up(file);
         gateway.machine().reboot();

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 
 /// All of a node's DNS sockets. Thread-safe.
@@ -19,6 +20,12 @@ public interface DnsListeners extends Closeable {
 
     /// Why programs on the host cannot resolve names, one sentence each.
     List<String> hostProblems();
+
+    /// The port of the containers' gateway address to which devices' queries must be redirected.
+    int devicePort();
+
+    /// Why devices cannot resolve names; null if they can, or if the node has none.
+    @Nullable String deviceProblem();
 
     /// Sends a query from inside a container's namespace, as a program there would. Blocks.
     byte[] queryFrom(Container container, DnsQuery query) throws IOException;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.kernel.NodeNetwork;
@@ -30,6 +31,12 @@ public final class LinuxDnsListeners implements DnsListeners {
 
     private final Map<IpAddress, String> hostProblems = new ConcurrentHashMap<>();
 
+    /// Serves devices if another program had port 53. It stays open while there are devices,
+    /// because conntrack keeps redirecting their open flows here. Written under `this`.
+    private volatile @Nullable DnsListener fallback;
+
+    private volatile @Nullable String deviceProblem;
+
     public LinuxDnsListeners(DnsHandler handler, RandomGenerator random) throws IOException {
         this.shared = new DnsListener.Shared(SocketPoller.start(), handler);
         this.upstream = new HostUpstream(HostResolvers::ofHost, random);
@@ -43,6 +50,30 @@ public final class LinuxDnsListeners implements DnsListeners {
         if (!attached.isEmpty() || devices) { // only their links have the gateway's address
             listen(NodeNetwork.GATEWAY_IPV4, ContainerDnsRules.DNS_PORT, upstream);
         }
+        if (!devices) {
+            closeFallback();
+        }
+        boolean served = fallback != null || onHost.containsKey(NodeNetwork.GATEWAY_IPV4);
+        deviceProblem = devices && !served ? openFallback() : null;
+    }
+
+    /// Port 53 is preferred, because operators have opened that port in their firewalls.
+    ///
+    /// @return why neither port can be used; null on success
+    private @Nullable String openFallback() {
+        try {
+            fallback = open(NodeNetwork.GATEWAY_IPV4, HOST_PORT, upstream);
+            return null;
+        } catch (IOException e) {
+            return hostProblems.get(NodeNetwork.GATEWAY_IPV4) + ", and " + e.getMessage();
+        }
+    }
+
+    private void closeFallback() {
+        if (fallback != null) {
+            fallback.close();
+            fallback = null;
+        }
     }
 
     /// The host's own resolver may delegate to the loopback port, so forwarding could loop.
@@ -55,12 +86,16 @@ public final class LinuxDnsListeners implements DnsListeners {
             return;
         }
         try {
-            InetSocketAddress local = new InetSocketAddress(address.toInetAddress(), port);
-            onHost.put(address, DnsListener.open(shared, local, LinuxDnsListeners::client, next));
+            onHost.put(address, open(address, port, next));
             hostProblems.remove(address);
         } catch (IOException e) {
             hostProblems.put(address, String.valueOf(e.getMessage()));
         }
+    }
+
+    private DnsListener open(IpAddress address, int port, Upstream next) throws IOException {
+        InetSocketAddress local = new InetSocketAddress(address.toInetAddress(), port);
+        return DnsListener.open(shared, local, LinuxDnsListeners::client, next);
     }
 
     /// Programs on the host count as one client, whichever loopback address they use.
@@ -80,6 +115,16 @@ public final class LinuxDnsListeners implements DnsListeners {
     }
 
     @Override
+    public int devicePort() {
+        return fallback == null ? ContainerDnsRules.DNS_PORT : HOST_PORT;
+    }
+
+    @Override
+    public @Nullable String deviceProblem() {
+        return deviceProblem;
+    }
+
+    @Override
     public byte[] queryFrom(Container container, DnsQuery query) throws IOException {
         return containers.queryFrom(container, query);
     }
@@ -87,6 +132,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     @Override
     public synchronized void close() throws IOException {
         containers.close();
+        closeFallback();
         onHost.values().forEach(DnsListener::close);
         shared.poller().close();
     }

@@ -60,16 +60,16 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
         return new AcceptRule("forward", matches, trusted(prefixes));
     }
 
-    static AcceptRule dns(List<IpPrefix> prefixes) {
+    static AcceptRule dns(List<IpPrefix> prefixes, int port) {
         IpAddress resolver = NodeNetwork.GATEWAY_IPV4;
         List<Match> matches = new ArrayList<>();
         for (String protocol : List.of("udp", "tcp")) {
             matches.add(
                     new Match(
                             "ip",
-                            "ip daddr %s %s dport 53".formatted(resolver, protocol),
-                            "-d %s -p %s --dport 53".formatted(resolver, protocol),
-                            "allow to %s port 53 proto %s".formatted(resolver, protocol)));
+                            "ip daddr %s %s dport %d".formatted(resolver, protocol, port),
+                            "-d %s -p %s --dport %d".formatted(resolver, protocol, port),
+                            "allow to %s port %d proto %s".formatted(resolver, port, protocol)));
         }
         return new AcceptRule("input", matches, trusted(prefixes));
     }

@@ -27,7 +27,10 @@ enum CounterPair {
     DNS,
     NEIGHBOUR_DISCOVERY,
     /// At the port for devices.
-    DEVICES_IN;
+    DEVICES_IN,
+
+    /// Devices' queries at the resolver's fallback port.
+    DEVICE_DNS;
 
     /// The highest UDP port that [#addOverlay] counts.
     static final int LAST_PORT = 822;
@@ -49,6 +52,10 @@ enum CounterPair {
         TUNNEL_OUT.addOutput(script, "udp sport $port");
         if (!devices.all().isEmpty()) {
             DEVICES_IN.addInput(script, "udp dport " + devices.port());
+        }
+        if (devices
+                .usesDnsFallback()) { // here, because a shortcut skips later rules for high ports
+            DEVICE_DNS.addInput(script, DeviceRules.dnsQueries(devices));
         }
         if (!senders.isEmpty()) {
             script.set(

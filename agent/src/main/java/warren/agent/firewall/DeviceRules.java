@@ -70,8 +70,22 @@ final class DeviceRules {
                         .collect(Collectors.joining(", "));
         script.add(
                 Hook.DESTINATION_NAT,
-                "iifname %s ip daddr { %s } meta l4proto { tcp, udp } th dport 53 dnat ip to $gateway"
-                        .formatted(LINK, servers));
+                "iifname %s ip daddr { %s } meta l4proto { tcp, udp } th dport 53 dnat ip to $gateway:%d"
+                        .formatted(LINK, servers, devices.dnsPort()));
+    }
+
+    /// Admits only devices to the resolver's fallback port. Add it before
+    /// [IsolationRules#addNodeAccess].
+    static void addDnsAccess(NftScript script, NftRuleset.Devices devices) {
+        if (devices.usesDnsFallback()) {
+            script.add("wr_to_node", dnsQueries(devices) + " accept");
+        }
+    }
+
+    /// Matches devices' queries after the redirect.
+    static String dnsQueries(NftRuleset.Devices devices) {
+        return "iifname %s ip daddr $gateway meta l4proto { tcp, udp } th dport %d"
+                .formatted(LINK, devices.dnsPort());
     }
 
     private static List<IpPrefix> networks(NftRuleset.Devices devices) {

@@ -86,11 +86,12 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
             case VXLAN_IN -> vxlan("inbound", AcceptRule.inbound(VxlanDevice.PORT));
             case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
             case DNS ->
-                    finding(
-                            ProblemCode.FIREWALL_DROPS_DNS,
-                            "firewall drops DNS queries from containers",
-                            "allow UDP and TCP port 53 to " + NodeNetwork.GATEWAY_IPV4,
-                            AcceptRule.dns(prefixes()));
+                    dns(
+                            rules.devices().all().isEmpty() || rules.devices().usesDnsFallback()
+                                    ? "containers"
+                                    : "containers and devices",
+                            ContainerDnsRules.DNS_PORT);
+            case DEVICE_DNS -> dns("devices", rules.devices().dnsPort());
             case NEIGHBOUR_DISCOVERY ->
                     finding(
                             ProblemCode.FIREWALL_DROPS_NDP,
@@ -98,6 +99,14 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                             "allow ICMPv6 from the interfaces " + NodeNetwork.CONTAINER_LINKS + "*",
                             AcceptRule.neighbourDiscovery());
         };
+    }
+
+    private Finding dns(String clients, int port) {
+        return finding(
+                ProblemCode.FIREWALL_DROPS_DNS,
+                "firewall drops DNS queries from " + clients,
+                "allow UDP and TCP port " + port + " to " + NodeNetwork.GATEWAY_IPV4,
+                AcceptRule.dns(prefixes(), port));
     }
 
     private Finding vxlan(String direction, AcceptRule wanted) {

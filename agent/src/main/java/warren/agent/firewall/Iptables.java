@@ -46,7 +46,7 @@ record Iptables(String program) {
     private static final Hook OUTPUT6 = new Hook("OUTPUT", NODES_OUT_CHAIN);
 
     /// Containers may query this node's resolver. [SpoofingRules] drops queries from elsewhere.
-    private static final List<String> DNS_RULES = List.of(dnsRule("udp"), dnsRule("tcp"));
+    private static final List<String> DNS_RULES = dnsRules(ContainerDnsRules.DNS_PORT);
 
     /// Lists a namespace's legacy tables, one per line. These files come from the modules
     /// `ip_tables` and `ip6_tables`.
@@ -54,9 +54,14 @@ record Iptables(String program) {
 
     private static final Path LEGACY_IPV6 = Path.of("/proc/thread-self/net/ip6_tables_names");
 
-    private static String dnsRule(String protocol) {
-        return "-A %s -d %s/32 -p %3$s -m %3$s --dport 53 -j ACCEPT"
-                .formatted(INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol);
+    /// The rules that admit queries to a port of this node's resolver.
+    static List<String> dnsRules(int port) {
+        return List.of(dnsRule("udp", port), dnsRule("tcp", port));
+    }
+
+    private static String dnsRule(String protocol, int port) {
+        return "-A %s -d %s/32 -p %3$s -m %3$s --dport %4$d -j ACCEPT"
+                .formatted(INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol, port);
     }
 
     /// The tables that exist on this host.
@@ -110,12 +115,14 @@ record Iptables(String program) {
 
     /// The rules that belong in the hook's Warren chain.
     private static List<String> wanted(Hook hook, List<String> all) {
-        return hook.equals(INPUT) ? DNS_RULES : startingWith(all, "-A " + hook.ours + " ");
+        List<String> rules = new ArrayList<>(hook.equals(INPUT) ? DNS_RULES : List.of());
+        rules.addAll(startingWith(all, "-A " + hook.ours + " "));
+        return rules;
     }
 
     /// Whether each built-in chain that filters jumps first to a Warren chain with these rules.
     ///
-    /// @param rules of [#CHAIN], [#NODES_CHAIN] and [#NODES_OUT_CHAIN]
+    /// @param rules of all of Warren's chains, except [#DNS_RULES]
     boolean isInstalled(List<String> rules) throws IOException {
         List<String> listed = list();
         return hooks().stream().allMatch(hook -> isInstalled(hook, wanted(hook, rules), listed));

@@ -3,6 +3,7 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,10 @@ public final class Netfilter implements PacketFilter {
             firewall.invalidate();
         }
         monitor.watch(wanted, table.generation(), table.countingSince());
-        nodeRules = HostFirewall.nodeRules(wanted.nodes());
+        nodeRules = new ArrayList<>(HostFirewall.nodeRules(wanted.nodes()));
+        if (wanted.devices().usesDnsFallback()) {
+            nodeRules.addAll(Iptables.dnsRules(wanted.devices().dnsPort()));
+        }
         inherited.forget(wanted);
     }
 

@@ -105,12 +105,19 @@ public record NftRuleset(
     }
 
     /// @param port the UDP port of their WireGuard interface
+    /// @param dnsPort the port at which the resolver serves them
     /// @param isolated the range that holds the isolated networks; null if there is none
-    public record Devices(int port, @Nullable IpPrefix isolated, List<DeviceFilter> all) {
-        public static final Devices NONE = new Devices(0, null, List.of());
+    public record Devices(
+            int port, int dnsPort, @Nullable IpPrefix isolated, List<DeviceFilter> all) {
+        public static final Devices NONE = new Devices(0, 0, null, List.of());
 
         public Devices {
             all = List.copyOf(all);
+        }
+
+        /// Whether their DNS queries need rules of their own, beyond those for port 53.
+        boolean usesDnsFallback() {
+            return !all.isEmpty() && dnsPort != ContainerDnsRules.DNS_PORT;
         }
     }
 
@@ -160,6 +167,7 @@ public record NftRuleset(
         if (counted) {
             CounterPair.addOverlay(script, forwards, fib);
         }
+        DeviceRules.addDnsAccess(script, devices);
         IsolationRules.addNodeAccess(script, served);
         if (probed) {
             ProbeRules.addIncoming(script, ports, !senders.isEmpty());

@@ -28,12 +28,13 @@ record DnsCheck(DnsListeners listeners) {
                         .toList();
         List<CheckResult> results = new ArrayList<>();
         results.add(checkAll(containers));
+        // If devices are affected, Names.problems reports that as a failure.
+        String impact =
+                listeners.deviceProblem() == null
+                        ? "; only programs on the host and Docker's --dns 169.254.1.1 need it"
+                        : "";
         for (String problem : listeners.hostProblems()) {
-            results.add(
-                    CheckResult.inconclusive(
-                            "host DNS",
-                            problem
-                                    + "; only programs on the host and Docker's --dns 169.254.1.1 need it"));
+            results.add(CheckResult.inconclusive("host DNS", problem + impact));
         }
         return results;
     }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.Ipv6Answers;
 import warren.agent.device.Device;
@@ -153,9 +154,25 @@ public final class Names implements AutoCloseable {
                 .of(local, gossip.names().all());
     }
 
-    /// What keeps containers from resolving names, one sentence each.
+    /// See [DnsListeners#devicePort].
+    public int devicePort() {
+        return listeners.devicePort();
+    }
+
+    /// Why this node's resolver does not serve its devices; null if it does.
+    public @Nullable Finding deviceProblem() {
+        String cause = listeners.deviceProblem();
+        return cause == null
+                ? null
+                : ProblemCode.DNS_FAILED.of(
+                        "devices cannot resolve names, because the agent " + cause,
+                        "the agent retries; if the ports are in use, find the programs with `ss -lntup` and free either port");
+    }
+
+    /// What keeps containers and devices from resolving names, one sentence each.
     public List<Finding> problems() {
         List<Finding> all = new ArrayList<>();
+        Stream.ofNullable(deviceProblem()).forEach(all::add);
         for (String cause : listeners.problems()) {
             all.add(
                     ProblemCode.DNS_FAILED.of(

@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -106,10 +107,20 @@ record DeviceApiHandler(
                             request.noDns() ? null : Names.DOMAIN,
                             gatewayKey,
                             endpoint.address());
-            return new NewDevice(status(device), file.text(), endpoint.warnings());
+            List<String> warnings = new ArrayList<>(endpoint.warnings());
+            if (!request.noDns()) {
+                dnsProblems().map(Finding::line).forEach(warnings::add);
+            }
+            return new NewDevice(status(device), file.text(), warnings);
         } finally {
             generated.destroy();
         }
+    }
+
+    private Stream<Finding> dnsProblems() {
+        return Stream.concat(
+                Stream.ofNullable(names.deviceProblem()),
+                filter.drops().stream().filter(ProblemCode.FIREWALL_DROPS_DNS::matches));
     }
 
     private int port() {

@@ -201,6 +201,7 @@ final class NodeComponents {
                         () -> paths.ports(port),
                         config.served(),
                         services.devicePort(),
+                        names::devicePort,
                         access);
         var devices = new Devices(files.directory(), containers, self, host.random());
         var sessions = new DeviceSessions();

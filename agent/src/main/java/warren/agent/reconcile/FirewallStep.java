@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import warren.agent.access.AccessControl;
 import warren.agent.access.Admissions;
@@ -46,6 +47,7 @@ public final class FirewallStep {
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
     private final int devicePort;
+    private final IntSupplier deviceDnsPort;
     private final AccessControl access;
 
     /// The filters of the last ruleset. Deriving one takes two hashes.
@@ -54,6 +56,7 @@ public final class FirewallStep {
     // As of the last [#secure].
     private List<String> forwarding = List.of();
     private List<AddressPlan.Conflict> conflicts = List.of();
+    private int securedDnsPort;
 
     /// @param served the ports of this node that containers may reach
     public FirewallStep(
@@ -65,6 +68,7 @@ public final class FirewallStep {
             Supplier<NftRuleset.Ports> ports,
             List<Integer> served,
             int devicePort,
+            IntSupplier deviceDnsPort,
             AccessControl access) {
         this.kernel = kernel;
         this.filter = filter;
@@ -74,6 +78,7 @@ public final class FirewallStep {
         this.ports = ports;
         this.served = served;
         this.devicePort = devicePort;
+        this.deviceDnsPort = deviceDnsPort;
         this.access = access;
     }
 
@@ -89,6 +94,7 @@ public final class FirewallStep {
         try {
             forwarding = Forwarding.enabledByWarren(snapshot, kernel);
             conflicts = map.get().local().addresses().conflicts();
+            securedDnsPort = deviceDnsPort.getAsInt();
             load(map.get());
         } catch (IOException e) {
             Finding failure =
@@ -155,7 +161,9 @@ public final class FirewallStep {
 
     /// Whether the map differs from the loaded ruleset in more than its containers.
     boolean isOutdated(NetworkMap map) {
-        return vxlan.isOutdated(map) || !conflicts.equals(map.local().addresses().conflicts());
+        return vxlan.isOutdated(map)
+                || securedDnsPort != deviceDnsPort.getAsInt()
+                || !conflicts.equals(map.local().addresses().conflicts());
     }
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
@@ -192,7 +200,8 @@ public final class FirewallStep {
                             Device.dnsServer(network),
                             device.expires()));
         }
-        return new NftRuleset.Devices(devicePort, overlay.separate(), all);
+        return new NftRuleset.Devices(
+                devicePort, deviceDnsPort.getAsInt(), overlay.separate(), all);
     }
 
     static NftRuleset.Isolation isolation(NetworkMap map) {

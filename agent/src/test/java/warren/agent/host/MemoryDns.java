@@ -29,7 +29,11 @@ public record MemoryDns(DnsHandler handler) implements DnsListeners {
         return List.of();
     }
 
-    @Override
+    @Override public int devicePort() { return 53; }
+
+@Override public String deviceProblem() { return null; }
+
+@Override
     public byte[] queryFrom(Container container, DnsQuery query) {
         return handler.answer(query, List.of(container.address()), MemoryDns::noUpstream).join();
     }
