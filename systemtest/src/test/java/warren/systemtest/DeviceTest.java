@@ -394,8 +394,12 @@ dnsServer.signal("KILL");
 @Test @Order(9)
     void theFileSurvivesARebootAndTeardownRemovesTheInterface() {
         laptop.up(file);
-        gateway.machine().reboot();
-        gateway.startAgent();
+laptop.awaitPing(WEB);
+// Without keepalives or unanswered data, the laptop never starts a handshake.
+laptop.machine().sh("wg set warren peer $(wg show warren peers) persistent-keepalive 0");
+gateway.await("the endpoint is saved", agent -> gateway.machine().sh("cat /var/lib/warren/device-endpoints").contains(agent.devices().getFirst().endpoint()));
+gateway.machine().reboot(); gateway.startAgent();
+gateway.await("the gateway reconnects", agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
         laptop.awaitPing("db.warren.internal");
 
         gateway.stopAgent("TERM");

@@ -13,7 +13,7 @@ import warren.net.PublicKey;
 
 /// What WireGuard last reported about each device. Thread-safe.
 public final class DeviceSessions {
-    /// @param endpoint null if no packet has arrived
+    /// @param endpoint null if it is unknown
     /// @param handshake null if there was none
     public record Session(
             @Nullable Endpoint endpoint, @Nullable Instant handshake, long rxBytes, long txBytes) {

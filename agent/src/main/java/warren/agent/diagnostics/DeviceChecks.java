@@ -6,17 +6,20 @@ import java.time.Duration;
 import java.util.List;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
+import warren.agent.device.LastEndpoints;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
+import warren.net.Endpoint;
 
 /// Checks the devices of this node. Changes nothing. Thread-safe; blocks for up to half a second.
 ///
 /// @param observe brings the sessions up to date
 /// @param port the UDP port for devices
-public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe, int port) {
+public record DeviceChecks(
+        Host host, DeviceSessions sessions, LastEndpoints endpoints, Loop.Task observe, int port) {
     /// Leaves time to respond to the member that asks.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
@@ -28,16 +31,23 @@ public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe
         Long age = session.ageSeconds(host.instant());
         String connected = title + " had a handshake " + age + " s ago";
         Finding problem = null;
-        if (!session.isConnected(host.instant())) {
+        Endpoint last = endpoints.of(device);
+        if (age == null && last != null) {
+            problem =
+                    ProblemCode.DEVICE_UNREACHABLE.of(
+                            title
+                                    + " has had no handshake since its gateway's tunnel restarted; it last connected from "
+                                    + last,
+                            "a device whose tunnel is on reconnects within 3 min of the restart; after that, "
+                                    + advice());
+        } else if (!session.isConnected(host.instant())) {
             problem =
                     ProblemCode.DEVICE_UNREACHABLE.of(
                             title
                                     + (age == null
                                             ? " has not connected"
                                             : " has not connected for " + age / 60 + " min"),
-                            "turn on its tunnel, and check that UDP "
-                                    + port
-                                    + " at the `Endpoint` in its file reaches its gateway");
+                            advice());
         } else if (ping && !host.isAnswering(device.address(), PING_TIMEOUT)) {
             problem =
                     ProblemCode.DEVICE_UNREACHABLE.of(
@@ -45,6 +55,12 @@ public record DeviceChecks(Host host, DeviceSessions sessions, Loop.Task observe
                             "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets");
         }
         return new SideChecks.DeviceState(connected, problem);
+    }
+
+    private String advice() {
+        return "check that its tunnel is on, and that UDP "
+                + port
+                + " at the `Endpoint` in its file reaches its gateway";
     }
 
     /// Only a handshake proves that the port is reachable.

@@ -18,6 +18,7 @@ import warren.agent.container.ContainerRecovery;
 import warren.agent.container.Containers;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
+import warren.agent.device.LastEndpoints;
 import warren.agent.diagnostics.DeviceChecks;
 import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.DuplicateNodes;
@@ -205,7 +206,10 @@ final class NodeComponents {
                         access);
         var devices = new Devices(files.directory(), containers, self, host.random());
         var sessions = new DeviceSessions();
-        gateway = new GatewayStep(host, kernel, map, devices, sessions, services.devicePort());
+        var lastEndpoints = new LastEndpoints(files.directory(), host.nanoTime());
+        gateway =
+                new GatewayStep(
+                        host, kernel, map, devices, sessions, lastEndpoints, services.devicePort());
         var keys = new TunnelKeys(node.identity(), () -> gossip.keyring().secrets());
         var tunnel =
                 new TunnelStep(
@@ -291,7 +295,11 @@ final class NodeComponents {
                         rejoiner,
                         fastPath::status,
                         new DeviceChecks(
-                                host, sessions, reconciler::observeDevices, services.devicePort()),
+                                host,
+                                sessions,
+                                lastEndpoints,
+                                reconciler::observeDevices,
+                                services.devicePort()),
                         access::inForce,
                         socket,
                         port);

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
+import warren.agent.device.GatewayPeers;
+import warren.agent.device.LastEndpoints;
 import warren.agent.host.Host;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Kernel;
@@ -29,10 +29,7 @@ import warren.control.Finding;
 import warren.linux.route.Link;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
-import warren.net.IpPrefix;
-import warren.net.PeerConfig;
 import warren.net.PeerState;
-import warren.net.PublicKey;
 
 /// Keeps the map's devices current, and runs their WireGuard interface while there are any. Its
 /// failures affect only devices, so they do not fail a pass. Confined to the reconcile loop, except
@@ -45,6 +42,8 @@ public final class GatewayStep {
     private final LiveMap map;
     private final Devices devices;
     private final DeviceSessions sessions;
+    private final LastEndpoints endpoints;
+    private final GatewayPeers peers;
     private final int port;
     private final Tunnel tunnel;
 
@@ -60,12 +59,15 @@ public final class GatewayStep {
             LiveMap map,
             Devices devices,
             DeviceSessions sessions,
+            LastEndpoints endpoints,
             int port) {
         this.host = host;
         this.kernel = kernel;
         this.map = map;
         this.devices = devices;
         this.sessions = sessions;
+        this.endpoints = endpoints;
+        this.peers = new GatewayPeers(endpoints);
         this.port = port;
         this.tunnel = host.tunnel().forDevices();
         publish(); // a request may load the ruleset before the first pass
@@ -112,7 +114,7 @@ public final class GatewayStep {
     }
 
     private void stop(@Nullable Link link) throws IOException {
-        sessions.update(List.of());
+        recordSessions(List.of());
         if (tunnel.isStarting() || (link != null && Snapshot.isOurs(link))) {
             tunnel.remove();
             deleteLink(); // a process takes a moment to exit
@@ -150,11 +152,12 @@ public final class GatewayStep {
     private void configure() throws IOException {
         DeviceState state = tunnel.state();
         try {
-            sessions.update(state.peers());
+            recordSessions(state.peers());
+            List<Device> admitted = map.get().local().admittedDevices();
             DeviceConfig change =
                     DeviceConfig.unchanged()
                             .withListenPort(port)
-                            .withPeers(changes(map.get().local().admittedDevices(), state.peers()));
+                            .withPeers(peers.changes(admitted, state.peers(), host.nanoTime()));
             DeviceWriter.apply(
                     tunnel,
                     Objects.equals(devices.key(), state.privateKey())
@@ -165,27 +168,11 @@ public final class GatewayStep {
         }
     }
 
-    /// A device's endpoint is learnt from its packets, and it sends the keepalives.
-    private static List<PeerConfig> changes(List<Device> wanted, List<PeerState> actual) {
-        Map<PublicKey, PeerState> unwanted = new HashMap<>();
-        actual.forEach(peer -> unwanted.put(peer.publicKey(), peer));
-        List<PeerConfig> changes = new ArrayList<>();
-        for (Device device : wanted) {
-            PeerState peer = unwanted.remove(device.publicKey());
-            List<IpPrefix> allowed = List.of(IpPrefix.of(device.address()));
-            if (peer == null
-                    || !peer.allowedIps().equals(allowed)
-                    || !peer.presharedKey().equals(device.presharedKey())
-                    || peer.persistentKeepalive() != 0) {
-                changes.add(
-                        PeerConfig.of(device.publicKey())
-                                .withPresharedKey(device.presharedKey())
-                                .withAllowedIps(allowed)
-                                .withPersistentKeepalive(0));
-            }
+    private void recordSessions(List<PeerState> actual) {
+        sessions.update(actual);
+        if (fileProblem == null) { // the devices of a damaged file may return
+            endpoints.update(devices.all(), sessions, host.nanoTime());
         }
-        unwanted.keySet().forEach(key -> changes.add(PeerConfig.removal(key)));
-        return changes;
     }
 
     /// Reads the devices' handshakes and traffic.
@@ -195,7 +182,7 @@ public final class GatewayStep {
         }
         try {
             DeviceState state = tunnel.state();
-            sessions.update(state.peers());
+            recordSessions(state.peers());
             state.destroy();
         } catch (IOException e) { // the next pass repairs or reports it
             LOG.log(Level.DEBUG, "cannot read the devices reason={0}", e.getMessage());

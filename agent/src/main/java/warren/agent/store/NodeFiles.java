@@ -58,6 +58,7 @@ import warren.net.PublicKey;
 /// | `containers.json` | the attached containers                     | reconcile loop          |
 /// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
 /// | `devices.json`    | the devices and their gateway's key         | reconcile loop          |
+/// | `device-endpoints`| where each device last connected from       | reconcile loop          |
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
@@ -102,6 +103,7 @@ public final class NodeFiles {
     private static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
     public static final String DEVICES = "devices.json";
+    public static final String DEVICE_ENDPOINTS = "device-endpoints";
     public static final String RULES = "rules.json";
     public static final String GRANTS = "grants";
     public static final String CERTIFICATE = "websocket.pem";
@@ -378,6 +380,7 @@ public final class NodeFiles {
                         CONTAINERS,
                         LEASES,
                         DEVICES,
+                        DEVICE_ENDPOINTS,
                         RULES,
                         GRANTS,
                         INVITATIONS,

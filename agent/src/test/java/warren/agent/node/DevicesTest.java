@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.control.WhyRequest;
+import warren.net.Endpoint;
 import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -307,7 +309,48 @@ finally { gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false); }
         assertNotEquals(added.device().address(), api().add(named("phone")).device().address());
     }
 
-    @Test
+    private Endpoint connectFrom(String address) {
+Endpoint endpoint = Endpoint.of(IpAddress.parse(address), 4000);
+tunnel().roam(PublicKey.ofBase64(KEY), endpoint, gateway.host().instant());
+agents.pass(Duration.ofSeconds(31));
+return endpoint; }
+
+private void reboot() throws IOException { gateway.powerOff(); tunnel().remove(); restart(); }
+
+private boolean startsHandshakes() throws IOException { return tunnel().state().peers().getFirst().persistentKeepalive() != 0; }
+
+@Test
+void afterARebootTheGatewayContactsTheLastEndpointUntilTheDeviceAnswers() throws IOException {
+api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+assertFalse(startsHandshakes());
+connectFrom("198.51.100.7");
+Endpoint last = connectFrom("2001:db8::7");
+
+reboot();
+assertEquals(last, tunnel().endpoint(PublicKey.ofBase64(KEY)));
+assertTrue(startsHandshakes());
+
+Endpoint moved = connectFrom("198.51.100.8");
+assertEquals(moved, tunnel().endpoint(PublicKey.ofBase64(KEY)));
+assertFalse(startsHandshakes());
+api().remove(new DeviceRef("laptop"));
+assertFalse(Files.exists(gateway.file("device-endpoints")));
+}
+
+@Test
+void theGatewayGivesUpOnASilentDeviceAndWhyNamesTheRestart() throws IOException {
+api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+Endpoint last = connectFrom("198.51.100.7");
+
+reboot();
+agents.pass(Duration.ofMinutes(4));
+
+assertFalse(startsHandshakes());
+String verdict = gateway.daemon().node().why(new WhyRequest(null, "laptop")).verdict();
+assertTrue(verdict.contains("restarted; it last connected from " + last), verdict);
+}
+
+@Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
         api().add(new DeviceRequest("short", null, null, null, false, 60L));
         api().add(new DeviceRequest("long", null, null, null, false, 600L));
