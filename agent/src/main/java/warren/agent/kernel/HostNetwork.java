@@ -59,6 +59,11 @@ public final class HostNetwork {
 
     /// Addresses at which other nodes may reach this one: global ones of underlay links, those of
     /// links with a default route first, IPv4 before IPv6.
+    ///
+    /// Temporary IPv6 addresses (RFC 8981) come last, because they expire within days, and the
+    /// first
+    /// suitable address goes into devices' files and an entry point's URL. They are still listed
+    /// because the host sends from them, so peers need them to pass a stateful firewall.
     public List<IpAddress> ownAddresses() {
         return ownAddresses;
     }
@@ -67,12 +72,19 @@ public final class HostNetwork {
         return snapshot.addresses().stream()
                 .filter(this::isReachable)
                 .sorted(
-                        Comparator.comparing((AssignedAddress a) -> !hasDefaultRoute(a.link()))
+                        Comparator.comparing(HostNetwork::isTemporary)
+                                .thenComparing(a -> !hasDefaultRoute(a.link()))
                                 .thenComparing(a -> !a.address().isV4())
                                 .thenComparing(AssignedAddress::link))
                 .map(AssignedAddress::address)
                 .distinct()
                 .toList();
+    }
+
+    /// `IFA_F_TEMPORARY` is the same bit as IPv4's `IFA_F_SECONDARY`.
+    private static boolean isTemporary(AssignedAddress assigned) {
+        return !assigned.address().isV4()
+                && assigned.flags().contains(AssignedAddress.Flag.SECONDARY);
     }
 
     /// Whether an address belongs to this host, on any link.

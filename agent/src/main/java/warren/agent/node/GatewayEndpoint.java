@@ -59,8 +59,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                 candidates.stream()
                         .min(
                                 Comparator.comparing((HostPort it) -> !PublicAddresses.isPublic(it))
-                                        .thenComparing(
-                                                it -> it.isLiteral() && !it.address().isV4()))
+                                        .thenComparing(GatewayEndpoint::isIpv6))
                         .orElseThrow(
                                 () ->
                                         Refusal.of(
@@ -73,6 +72,11 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                     best.host()
                             + " is a private address, which the device can reach only from that network; to connect from elsewhere, change `Endpoint` in its file to a public address");
         }
+        if (isIpv6(best)) {
+            warnings.add(
+                    best.host()
+                            + " is an IPv6 address, which the device cannot reach from an IPv4-only network; to connect from there, change `Endpoint` in its file to a public IPv4 address or a DNS name");
+        }
         if (best.equals(outside)) {
             warnings.add(
                     best.host()
@@ -81,5 +85,9 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                             + " to this host");
         }
         return new GatewayEndpoint(best, warnings);
+    }
+
+    private static boolean isIpv6(HostPort endpoint) {
+        return endpoint.isLiteral() && !endpoint.address().isV4();
     }
 }

@@ -115,7 +115,7 @@ public final class FakeKernel implements Kernel {
     }
 
     /// Adds an address, as an administrator would.
-    public void assign(Link link, String address) {
+    public void assign(Link link, String address, AssignedAddress.Flag... flags) {
         String[] parts = address.split("/", 2);
         addresses.add(
                 new AssignedAddress(
@@ -124,7 +124,7 @@ public final class FakeKernel implements Kernel {
                         Integer.parseInt(parts[1]),
                         null,
                         null,
-                        Set.of()));
+                        Set.of(flags)));
     }
 
     /// Adds a route, as an administrator would.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.kernel.Change;
+import warren.linux.route.AssignedAddress;
 import warren.control.WhyRequest;
 import warren.net.Endpoint;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,7 +177,29 @@ class DevicesTest {
         assertEquals(List.of(), outside.warnings());
     }
 
-    static Stream<Arguments> mistakes() {
+    /// Linux lists the newest address first.
+@Test
+void aStableIpv6AddressIsChosenForDevicesAndEntryPoints() throws IOException {
+var kernel = gateway.host().kernel();
+var link = kernel.link("eth0");
+kernel.snapshot().addresses().stream().filter(it -> it.link() == link.index()).forEach(it -> kernel.apply(new Change.DeleteAddress(it)));
+kernel.assign(link, "192.168.1.5/24");
+kernel.assign(link, "2001:db8::1/64", AssignedAddress.Flag.SECONDARY);
+kernel.assign(link, "2001:db8::2/64", AssignedAddress.Flag.DEPRECATED);
+kernel.assign(link, "2001:db8::3/64", AssignedAddress.Flag.MANAGETEMPADDR);
+db.powerOff(); // or it would report the former IPv4 address
+gateway.configure("websocket = 443\n");
+agents.pass(Duration.ofSeconds(15));
+
+NewDevice added = api().add(named("laptop"));
+
+assertEquals("[2001:db8::3]:51823", field(added, "Endpoint"));
+assertTrue(added.warnings().toString().contains("IPv4-only"), added.warnings()::toString);
+String url = String.valueOf(gateway.saved().own().entryPoint());
+assertTrue(url.contains("[2001:db8::3]"), url);
+}
+
+static Stream<Arguments> mistakes() {
         return Stream.of(
                 Arguments.of(named("FIRST"), "already has a device named first"),
                 Arguments.of(named("other"), "already named other"),
