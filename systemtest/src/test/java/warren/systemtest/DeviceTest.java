@@ -263,7 +263,22 @@ return holder; }
                         .strip());
     }
 
-    @Test
+    @Test @Order(4)
+void worksOnALanInsideTheOverlayRange() {
+Machine machine = laptop.machine();
+machine.sh("ip addr add 10.100.0.77/24 dev eth0");
+laptop.up(file);
+laptop.awaitPing("db.warren.internal");
+
+// The manual's advice for a LAN that has exactly the overlay's range.
+machine.sh("ip addr del 10.100.0.77/24 dev eth0; ip addr add 10.100.0.77/16 dev eth0");
+laptop.up(file.replace("10.100.0.0/16", "10.100.0.0/17, 10.100.128.0/17"));
+laptop.awaitPing("web.warren.internal");
+machine.sh("ip addr del 10.100.0.77/16 dev eth0");
+laptop.up(file);
+}
+
+@Test
     @Order(5)
     void rotationsAndAnAgentRestartLoseNoPacket() {
         laptop.awaitPing(WEB);

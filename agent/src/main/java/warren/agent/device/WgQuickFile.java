@@ -42,9 +42,13 @@ public record WgQuickFile(
                         "[Peer]",
                         "PublicKey = " + gateway.toBase64(),
                         "PresharedKey = " + device.presharedKey().toBase64(),
-                        "AllowedIPs = " + network,
+                        "AllowedIPs = " + allowedIps(),
                         "Endpoint = " + endpoint,
                         "PersistentKeepalive = " + KEEPALIVE_SECONDS));
         return String.join("\n", lines) + "\n";
     }
+
+/// The DNS server gets a route of its own. Otherwise a LAN that uses the start of the network's
+/// range would have the longer prefix, and the device would resolve no name at all.
+private String allowedIps() { return searchDomain == null ? network.toString() : network + ", " + Device.dnsServer(network) + "/32"; }
 }

@@ -120,7 +120,7 @@ class DevicesTest {
                 [Peer]
                 PublicKey = KEY
                 PresharedKey = KEY
-                AllowedIPs = 10.100.0.0/16
+                AllowedIPs = 10.100.0.0/16, 10.100.0.0/32
                 Endpoint = %s:51823
                 PersistentKeepalive = 25
                 """
