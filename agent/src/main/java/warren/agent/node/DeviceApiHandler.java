@@ -80,8 +80,7 @@ record DeviceApiHandler(
                 GatewayEndpoint.of(
                         request.endpoint(),
                         map.get(),
-                        !settings.current().endpoints().isEmpty(),
-                        port());
+                        !settings.current().endpoints().isEmpty(), config);
         PrivateKey generated = new PrivateKey(Devices.randomKey(host.random()));
         try {
             String given = request.publicKey();

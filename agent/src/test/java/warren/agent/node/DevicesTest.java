@@ -199,6 +199,17 @@ String url = String.valueOf(gateway.saved().own().entryPoint());
 assertTrue(url.contains("[2001:db8::3]"), url);
 }
 
+@Test
+void anEndpointAtAnotherPortOfWarrenGetsAWarning() throws IOException {
+gateway.configure("websocket = 443\n");
+String own = gateway.host().address() + ":";
+
+for (int port : List.of(51820, 51821, 51822, 4789, 443, 51823, 4000)) {
+var request = new DeviceRequest("at-" + port, null, null, own + port, false, null);
+String warnings = api().add(request).warnings().toString();
+assertEquals(port != 51823 && port != 4000, warnings.contains(own + 51823), port + ": " + warnings);
+} }
+
 static Stream<Arguments> mistakes() {
         return Stream.of(
                 Arguments.of(named("FIRST"), "already has a device named first"),
