@@ -48,7 +48,11 @@ public record WgQuickFile(
         return String.join("\n", lines) + "\n";
     }
 
-/// The DNS server gets a route of its own. Otherwise a LAN that uses the start of the network's
-/// range would have the longer prefix, and the device would resolve no name at all.
-private String allowedIps() { return searchDomain == null ? network.toString() : network + ", " + Device.dnsServer(network) + "/32"; }
+    /// The DNS server gets a route of its own. Otherwise a LAN that uses the start of the network's
+    /// range would have the longer prefix, and the device would resolve no name at all.
+    private String allowedIps() {
+        return searchDomain == null
+                ? network.toString()
+                : network + ", " + Device.dnsServer(network) + "/32";
+    }
 }

@@ -80,7 +80,8 @@ record DeviceApiHandler(
                 GatewayEndpoint.of(
                         request.endpoint(),
                         map.get(),
-                        !settings.current().endpoints().isEmpty(), config);
+                        !settings.current().endpoints().isEmpty(),
+                        config);
         PrivateKey generated = new PrivateKey(Devices.randomKey(host.random()));
         try {
             String given = request.publicKey();

@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.names.Names;
@@ -71,7 +72,11 @@ final class DeviceRequests {
         if (text == null || text.equals(Names.COMMON_NETWORK) || text.equals(overlay.toString())) {
             return overlay.common();
         }
-        if (table.get(text) instanceof NetworkEntry.Definition named) {
+        NetworkEntry.Definition named = definition(text, table);
+        if (named == null && text.equalsIgnoreCase(Names.COMMON_NETWORK)) {
+            return overlay.common();
+        }
+        if (named != null) {
             if (table.conflict(named) != null) {
                 throw Refusal.of(
                         "network " + text + " is disabled, because another has its subnet",
@@ -86,5 +91,17 @@ final class DeviceRequests {
                     "give a name from `warren network list`, or an isolated subnet");
         }
         return new ContainerNetwork(overlay, number);
+    }
+
+    /// The network with exactly this name, or else the only one that differs from it just in case.
+    private static NetworkEntry.@Nullable Definition definition(String name, NetworkTable table) {
+        if (table.get(name) instanceof NetworkEntry.Definition exact) {
+            return exact;
+        }
+        List<NetworkEntry.Definition> similar =
+                table.definitions().stream()
+                        .filter(it -> it.name().equalsIgnoreCase(name))
+                        .toList();
+        return similar.size() == 1 ? similar.getFirst() : null;
     }
 }

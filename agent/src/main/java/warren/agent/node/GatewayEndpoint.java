@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.tunnel.relay.RelayOptions;
-import warren.agent.kernel.VxlanDevice;
-import warren.net.Endpoint;
-import warren.agent.config.AgentConfig;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -12,20 +8,29 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.config.AgentConfig;
+import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LocalNat;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
+import warren.net.Endpoint;
+import warren.tunnel.relay.RelayOptions;
 
 /// Where a new device reaches its gateway.
 ///
 /// @param warnings why the device may be unable to reach it there
 record GatewayEndpoint(HostPort address, List<String> warnings) {
     /// @param text as the user gave it; null to choose among this node's addresses
-    static GatewayEndpoint of(@Nullable String text, NetworkMap map, boolean configured, AgentConfig config) throws RefusedException {
-GatewayEndpoint endpoint = text == null ? choose(map, configured, config.services().devicePort()) : given(text, map, config);
+    static GatewayEndpoint of(
+            @Nullable String text, NetworkMap map, boolean configured, AgentConfig config)
+            throws RefusedException {
+        GatewayEndpoint endpoint =
+                text == null
+                        ? choose(map, configured, config.services().devicePort())
+                        : given(text, map, config);
         NodeEndpoints.refuseOverlay(endpoint.address, map.cluster());
         try {
             URI _ =
@@ -40,27 +45,43 @@ GatewayEndpoint endpoint = text == null ? choose(map, configured, config.service
     }
 
     /// A port that looks wrong gets only a warning, because a router may forward it.
-private static GatewayEndpoint given(String text, NetworkMap map, AgentConfig config) throws RefusedException {
-int port = config.services().devicePort();
-HostPort address = NodeEndpoints.parse(List.of(text), port).getFirst();
-String use = address.port() == port ? null : otherUse(address, map, config);
-if (use == null) { return new GatewayEndpoint(address, List.of()); }
-String warning = "port %1$d is Warren's port for %2$s, and devices connect to UDP %3$d; unless a router forwards %1$d to %3$d, change `Endpoint` in the device's file to %4$s".formatted(address.port(), use, port, new HostPort(address.host(), port));
-return new GatewayEndpoint(address, List.of(warning));
-}
+    private static GatewayEndpoint given(String text, NetworkMap map, AgentConfig config)
+            throws RefusedException {
+        int port = config.services().devicePort();
+        HostPort address = NodeEndpoints.parse(List.of(text), port).getFirst();
+        String use = address.port() == port ? null : otherUse(address, map, config);
+        if (use == null) {
+            return new GatewayEndpoint(address, List.of());
+        }
+        String warning =
+                "port %1$d is Warren's port for %2$s, and devices connect to UDP %3$d; unless a router forwards %1$d to %3$d, change `Endpoint` in the device's file to %4$s"
+                        .formatted(address.port(), use, port, new HostPort(address.host(), port));
+        return new GatewayEndpoint(address, List.of(warning));
+    }
 
-/// What else Warren uses the port for; null if nothing. Any host counts, because a DNS name or a
-/// NAT's address may lead to this node.
-private static @Nullable String otherUse(HostPort address, NetworkMap map, AgentConfig config) {
-int port = address.port();
-Endpoint webSocket = config.services().webSocket();
-if (port == config.tunnelPort() || map.own().content().endpoints().contains(address)) { return "the tunnel between nodes"; }
-if (port == config.joinPort()) { return "joining"; }
-if (webSocket != null && port == webSocket.port()) { return "WebSocket"; }
-return switch (port) { case RelayOptions.PORT -> "relaying"; case VxlanDevice.PORT -> "VXLAN"; default -> null; };
-}
+    /// What else Warren uses the port for; null if nothing. Any host counts, because a DNS name or
+    /// a
+    /// NAT's address may lead to this node.
+    private static @Nullable String otherUse(HostPort address, NetworkMap map, AgentConfig config) {
+        int port = address.port();
+        Endpoint webSocket = config.services().webSocket();
+        if (port == config.tunnelPort() || map.own().content().endpoints().contains(address)) {
+            return "the tunnel between nodes";
+        }
+        if (port == config.joinPort()) {
+            return "joining";
+        }
+        if (webSocket != null && port == webSocket.port()) {
+            return "WebSocket";
+        }
+        return switch (port) {
+            case RelayOptions.PORT -> "relaying";
+            case VxlanDevice.PORT -> "VXLAN";
+            default -> null;
+        };
+    }
 
-/// Prefers public addresses, and IPv4, which works on more of the networks that a laptop
+    /// Prefers public addresses, and IPv4, which works on more of the networks that a laptop
     /// visits.
     ///
     /// @param configured whether the operator has set the node's endpoints

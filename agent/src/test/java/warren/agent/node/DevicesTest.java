@@ -210,6 +210,17 @@ String warnings = api().add(request).warnings().toString();
 assertEquals(port != 51823 && port != 4000, warnings.contains(own + 51823), port + ": " + warnings);
 } }
 
+@Test
+void aNetworkNameMayHaveAnyCase() throws IOException {
+gateway.daemon().node().networks().create(new NetworkRequest("backend", null, false));
+
+NewDevice one = api().add(new DeviceRequest("one", "Backend", null, null, false, null));
+NewDevice two = api().add(new DeviceRequest("two", "WARREN", null, null, false, null));
+
+assertEquals("backend", one.device().network());
+assertEquals("warren", two.device().network());
+}
+
 static Stream<Arguments> mistakes() {
         return Stream.of(
                 Arguments.of(named("FIRST"), "already has a device named first"),
