@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import warren.control.text.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,8 +51,8 @@ final class DeviceCommand {
         }
         switch (action) {
             case "add" -> add(arguments, console);
-            case "list" -> list(arguments, console);
-            case "remove" -> remove(arguments, console);
+            case "list", "ls" -> list(arguments, console);
+            case "remove", "rm" -> remove(arguments, console);
             default -> throw new UsageException("expected add, list or remove");
         }
         return Exit.DONE;
@@ -60,8 +61,8 @@ final class DeviceCommand {
     /// Standard output gets only the file, so that it can be redirected.
     private static void add(Arguments arguments, Console console)
             throws IOException, UsageException {
-        Long ttl =
-                arguments.has(TTL)
+        String ttlText = arguments.value(TTL);
+Long ttl = ttlText != null && !UserText.keyword(ttlText).equals("never")
                         ? (Long) arguments.duration(TTL, Duration.ZERO, Durations.MAX).toSeconds()
                         : null;
         var request =

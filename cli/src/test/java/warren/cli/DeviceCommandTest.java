@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -89,7 +90,21 @@ final class DeviceCommandTest {
         assertTrue(agent.requests().getLast().contains("/v1/devices/remove"));
     }
 
-    @Test
+    @ParameterizedTest
+@CsvSource({"ls, list", "rm a, remove a", "add a --ttl Never, add a"})
+void synonymsSendTheSameRequest(String synonym, String usual) throws Exception {
+agent.answer("/v1/devices", 200, "[]");
+agent.answer("/v1/devices/add", 200, new NewDevice(DEVICE, "", List.of()).jsonText());
+agent.answer("/v1/devices/remove", 200, DEVICE.jsonText());
+run(Exit.DONE, "device " + usual);
+String expected = agent.requests().getLast();
+
+run(Exit.DONE, "device " + synonym);
+
+assertEquals(List.of(expected, expected), agent.requests());
+}
+
+@Test
     void lists() throws Exception {
         agent.answer("/v1/devices", 200, "[" + DEVICE.jsonText() + "]");
 
