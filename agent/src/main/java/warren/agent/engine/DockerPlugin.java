@@ -60,8 +60,20 @@ final class DockerPlugin {
     /// The sandboxes that are not complete yet, by their endpoint's key.
     private final Map<String, DockerSandbox> starting = new ConcurrentHashMap<>();
 
-    /// Endpoints with IPv6 disabled. Docker says so in CreateEndpoint, but not in Join.
-    private final Set<String> ipv4Only = ConcurrentHashMap.newKeySet();
+    /// The options that Join needs, but that Docker sends only with CreateEndpoint.
+    ///
+    /// @param interfaceName empty if Docker chooses the name
+    private record EndpointOptions(boolean ipv4Only, String interfaceName) {
+        static final EndpointOptions DEFAULT = new EndpointOptions(false, "");
+
+        static EndpointOptions parse(JsonNode options) {
+            return new EndpointOptions(
+                    disablesIpv6(options),
+                    options.path("com.docker.network.endpoint.ifname").stringValue(""));
+        }
+    }
+
+    private final Map<String, EndpointOptions> endpointOptions = new ConcurrentHashMap<>();
 
     DockerPlugin(
             Attachments attachments,
@@ -120,7 +132,7 @@ final class DockerPlugin {
             case "NetworkDriver.Join" -> join(request);
             case "NetworkDriver.Leave" -> leave(request);
             case "NetworkDriver.DeleteEndpoint" -> {
-                ipv4Only.remove(endpoint(request));
+                endpointOptions.remove(endpoint(request));
                 yield leave(request);
             }
             case "NetworkDriver.EndpointOperInfo" -> endpointInfo(request);
@@ -245,9 +257,9 @@ final class DockerPlugin {
         if (wanted.path("MacAddress").stringValue("").isEmpty()) {
             assigned.put("MacAddress", mac(address));
         }
-        if (disablesIpv6(request.path("Options"))) {
-            ipv4Only.add(endpoint(request));
-        } else {
+        EndpointOptions options = EndpointOptions.parse(request.path("Options"));
+        endpointOptions.put(endpoint(request), options);
+        if (!options.ipv4Only()) {
             assigned.put("AddressIPv6", NodeAddress.container(cluster.id(), address) + "/128");
         }
         return JsonMapper.shared().writeValueAsString(Map.of("Interface", assigned));
@@ -287,12 +299,19 @@ final class DockerPlugin {
                 ipv4.stream().map(it -> NodeAddress.container(cluster.id(), it)).toList();
         complete(container, network, publishedPorts(request.path("Options")));
         String routes = routes(gateways.getFirst(), ipv4);
-        if (!ipv4Only.contains(endpoint(request))) {
+        EndpointOptions options =
+                endpointOptions.getOrDefault(endpoint(request), EndpointOptions.DEFAULT);
+        if (!options.ipv4Only()) {
             routes += "," + routes(gateways.getLast(), ipv6);
         }
-        return """
-        {"InterfaceName":{"SrcName":"%s","DstPrefix":"eth"},"StaticRoutes":[%s]}"""
-                .formatted(container.interfaceName(), routes);
+        Map<String, String> names = new LinkedHashMap<>();
+        names.put("SrcName", container.interfaceName());
+        names.put("DstPrefix", "eth");
+        if (!options.interfaceName().isEmpty()) {
+            names.put("DstName", options.interfaceName()); // ignored up to Docker 29.7
+        }
+        return "{\"InterfaceName\":%s,\"StaticRoutes\":[%s]}"
+                .formatted(JsonMapper.shared().writeValueAsString(names), routes);
     }
 
     private void complete(

@@ -129,6 +129,22 @@ class DockerPluginTest extends PluginTest {
     }
 
     @Test
+    void returnsTheInterfaceNameThatTheUserChose() throws IOException {
+        String address = address();
+        String request =
+                """
+    {"EndpointID":"%s","Interface":{"Address":"%s/32"},"Options":{"com.docker.network.endpoint.ifname":"db\\"0"}}""";
+        ask("NetworkDriver.CreateEndpoint", request.formatted(ENDPOINT, address));
+        assertEquals(
+                "db\"0",
+                JsonMapper.shared().readTree(join()).at("/InterfaceName/DstName").stringValue(""));
+
+        leave("NetworkDriver.DeleteEndpoint");
+        create(address);
+        assertFalse(join().contains("DstName"));
+    }
+
+    @Test
     void callsAreIdempotent() throws IOException {
         String address = address();
         assertEquals(create(address), create(address));
