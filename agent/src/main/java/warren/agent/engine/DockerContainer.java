@@ -16,19 +16,26 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
+    /// Where the user has written an access rule.
+    enum RuleSource {
+        NONE,
+        DRIVER_OPTION,
+        /// Has no effect, because the agent sees labels only after the container has started.
+        LABEL
+    }
+
     /// A connection to a user-defined network.
     ///
     /// @param key see [DockerPlugin#key]
     /// @param names all DNS names, starting with the container's name
     /// @param links link targets by alias
-    /// @param wantsRule whether its options have an access rule
     record Endpoint(
             String key,
             String networkId,
             String network,
             List<String> names,
             Map<String, String> links,
-            boolean wantsRule) {}
+            RuleSource ruleSource) {}
 
     static DockerContainer parse(JsonNode inspect) {
         String name = baseName(inspect.path("Name").stringValue(""));
@@ -45,13 +52,22 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
                                 network.getKey(),
                                 names(name, endpoint),
                                 links(endpoint),
-                                endpoint.path("DriverOpts").has(AccessRule.OPTION)));
+                                ruleSource(inspect, endpoint)));
             }
         }
         return new DockerContainer(
                 name,
                 !inspect.at("/State/Health/Status").stringValue("").equals("unhealthy"),
                 endpoints);
+    }
+
+    private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {
+        if (endpoint.path("DriverOpts").has(AccessRule.OPTION)) {
+            return RuleSource.DRIVER_OPTION;
+        }
+        return inspect.at("/Config/Labels").has(AccessRule.OPTION)
+                ? RuleSource.LABEL
+                : RuleSource.NONE;
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.filter.FilteringParserDelegate;
 import tools.jackson.core.filter.TokenFilter;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
@@ -54,7 +55,16 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// Only a network's labels are read: a container's come from its image.
+    /// Of a container's labels, only a misplaced access rule matters.
+    private static final TokenFilter CONTAINER_LABELS =
+            new TokenFilter() {
+                @Override
+                public @Nullable TokenFilter includeProperty(String name) {
+                    return name.equals(AccessRule.OPTION) ? FILTER : null;
+                }
+            };
+
+    /// All of a network's labels are read, because they do not come from an image.
     private static final TokenFilter NETWORK =
             new TokenFilter() {
                 @Override
@@ -65,12 +75,28 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
+    /// Reads each access rule as an empty string. Only its presence is used, and a label can have
+    /// any size.
+    private static final class WithoutRuleText extends JsonParserDelegate {
+        WithoutRuleText(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public String getString() {
+            return AccessRule.OPTION.equals(currentName()) ? "" : super.getString();
+        }
+    }
+
     private DockerFields() {}
 
     @Override
     public @Nullable TokenFilter includeProperty(String name) {
         if (MAPS.contains(name)) {
             return ANY;
+        }
+        if (name.equals("Labels")) {
+            return CONTAINER_LABELS;
         }
         return FIELDS.contains(name) ? this : null;
     }
@@ -79,7 +105,7 @@ final class DockerFields extends TokenFilter {
     static JsonNode read(String path, InputStream json) {
         TokenFilter filter = path.startsWith("/networks") ? NETWORK : FILTER;
         JsonMapper mapper = JsonMapper.shared();
-        try (JsonParser all = mapper.createParser(json);
+        try (JsonParser all = new WithoutRuleText(mapper.createParser(json));
                 JsonParser some =
                         new FilteringParserDelegate(
                                 all, filter, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true)) {

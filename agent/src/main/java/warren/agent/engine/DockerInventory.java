@@ -96,13 +96,15 @@ final class DockerInventory {
         return names;
     }
 
-    /// The keys of the endpoints whose options have an access rule.
-    Set<String> wantingRules() {
+    /// Where each endpoint's access rule is written, by the endpoint's key.
+    Map<String, DockerContainer.RuleSource> ruleSources() {
         return containers.values().stream()
                 .flatMap(it -> it.endpoints().stream())
-                .filter(DockerContainer.Endpoint::wantsRule)
-                .map(DockerContainer.Endpoint::key)
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(
+                        Collectors.toUnmodifiableMap(
+                                DockerContainer.Endpoint::key,
+                                DockerContainer.Endpoint::ruleSource,
+                                (first, _) -> first));
     }
 
     private void inspect(String id) {

@@ -14,9 +14,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.engine.DockerContainer.RuleSource;
 import warren.agent.host.Loop;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Attachments;
@@ -52,7 +55,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private long consistentNanos;
     private boolean consistent;
     private boolean networksFailed;
-    private volatile Set<String> wantingRules = Set.of();
+    private volatile Map<String, RuleSource> ruleSources = Map.of();
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -95,19 +98,29 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         return subscription.isDockerStopped();
     }
 
-    /// Reports containers that run without the rule in their options, because an older version
-    /// attached them or `rules.json` was lost.
+    /// Reports containers that run without their rule: it is a label, an older version attached
+    /// them, or `rules.json` was lost.
     List<Finding> ignoredRules(List<Container> attached) {
         return attached.stream()
-                .filter(it -> it.rule() == null && wantingRules.contains(it.name()))
-                .map(
-                        it ->
-                                ProblemCode.RULE_IGNORED.of(
-                                        "container "
-                                                + it.title()
-                                                + " is open to its network, because it was attached without its access rule",
-                                        "restart it"))
+                .filter(it -> it.rule() == null)
+                .flatMap(it -> Stream.ofNullable(ignoredRule(it)))
                 .toList();
+    }
+
+    private @Nullable Finding ignoredRule(Container container) {
+        String open = "container " + container.title() + " is open to its network, because ";
+        return switch (ruleSources.getOrDefault(container.name(), RuleSource.NONE)) {
+            case NONE -> null;
+            case DRIVER_OPTION ->
+                    ProblemCode.RULE_IGNORED.of(
+                            open + "it was attached without its access rule", "restart it");
+            case LABEL ->
+                    ProblemCode.RULE_IGNORED.of(
+                            open + "warren.allow has no effect as a label",
+                            ("recreate it with `--network name=%s,driver-opt=warren.allow=RULE`, or in Compose with"
+                                            + " `driver_opts: {warren.allow: RULE}` under the service's network")
+                                    .formatted(container.names().network()));
+        };
     }
 
     private void post(Runnable task) {
@@ -153,7 +166,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private boolean publishNames() throws IOException {
         Set<String> held = held(attachments);
         Map<String, ContainerNames> names = inventory.names(held);
-        wantingRules = inventory.wantingRules();
+        ruleSources = inventory.ruleSources();
         attachments.setNames(names);
         return names.size() == held.size();
     }

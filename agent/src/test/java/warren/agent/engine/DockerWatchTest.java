@@ -2,8 +2,10 @@
 package warren.agent.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import warren.agent.container.AccessRule;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
 import warren.agent.node.PluginTest;
+import warren.net.IpAddress;
 
 /// The test plays the Docker loop, and decides when each background request completes.
 @Timeout(180)
@@ -139,5 +145,35 @@ class DockerWatchTest extends PluginTest {
         repairTunnel();
         pass(1);
         assertEquals(1, requests.size());
+    }
+
+    @Test
+    void aRuleInALabelIsReportedUnlessTheConnectionHasOne() throws Exception {
+        String json =
+                """
+    {"Id":"a","Name":"/db","Config":{"Labels":{"Name":"x","warren.allow":"%s"}},
+     "NetworkSettings":{"Networks":{"warren":{"EndpointID":"e"}}}}"""
+                        .formatted("x".repeat(100_000));
+        docker.containers(json);
+        docker.answers.put("/containers/a/json", json);
+        connect("first");
+        requests.removeFirst().run();
+        pass(0);
+
+        String report = watch.ignoredRules(List.of(attached(null))).toString();
+        assertTrue(report.matches(".*rule-ignored.*db is open.*label.*driver_opts.*"), report);
+        assertEquals(List.of(), watch.ignoredRules(List.of(attached(AccessRule.parse("web")))));
+        assertEquals("{\"warren.allow\":\"\"}", docker.list().at("/0/Config/Labels").toString());
+    }
+
+    private static Container attached(@Nullable AccessRule rule) {
+        return new Container(
+                DockerPlugin.key("e"),
+                ContainerNames.of("db"),
+                Path.of("/none"),
+                null,
+                IpAddress.parse("10.100.0.2"),
+                "eth0",
+                rule);
     }
 }
