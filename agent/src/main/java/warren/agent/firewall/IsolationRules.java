@@ -48,8 +48,8 @@ final class IsolationRules {
                 Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
         // Two rules, because `ct status` never matches a packet without a conntrack entry.
         script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
-        if (accessRules || !isolation.here().isEmpty()) {
-            addNetworks(script, isolation);
+        if (accessRules || !isolation.all().isEmpty()) {
+            addNetworks(script, isolation, accessRules);
         }
         if (!borrowed.isEmpty()) {
             script.set("wr_borrowed", "typeof iifname", borrowed.stream().map(NftScript::quote));
@@ -62,13 +62,19 @@ final class IsolationRules {
 
     /// Only addresses decide. Conntrack would also accept ICMP errors that quote a connection, and
     /// connections opened while the table was missing. Published ports stay reachable.
-    private static void addNetworks(NftScript script, NftRuleset.Isolation isolation) {
+    ///
+    /// A node without isolated containers filters too, because the other node's ruleset may have
+    /// been flushed.
+    private static void addNetworks(
+            NftScript script, NftRuleset.Isolation isolation, boolean accessRules) {
         String chain = "wr_isolation";
         script.add(Hook.EARLY_FORWARD, "jump " + chain);
-        script.add(
-                chain,
-                "iifname @wr_inside oifname $gwbridge ct direction original"
-                        + " ct status & dnat != dnat $refuse");
+        if (accessRules || !isolation.here().isEmpty()) {
+            script.add(
+                    chain,
+                    "iifname @wr_inside oifname $gwbridge ct direction original"
+                            + " ct status & dnat != dnat $refuse");
+        }
         for (IpPrefix network : isolation.here()) {
             script.add(chain, between(network, network, network) + " return");
         }

@@ -83,8 +83,8 @@ public record NftRuleset(
     /// Networks whose containers reach only each other.
     ///
     /// @param all the IPv4 and IPv6 ranges that hold such networks
-    /// @param here the networks with a container on this node. Both ends of a path filter, so the
-    ///     others need no rules here
+    /// @param here the networks with a container on this node. The node forwards nothing between
+    ///     the overlay and any other isolated network
     public record Isolation(List<IpPrefix> all, List<IpPrefix> here) {
         public static final Isolation NONE = new Isolation(List.of(), List.of());
 

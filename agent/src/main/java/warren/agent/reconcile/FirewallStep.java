@@ -215,7 +215,7 @@ public final class FirewallStep {
                         .sorted(Comparator.comparing(ContainerNetwork::number))
                         .flatMap(network -> network.prefixes(cluster.id()).stream())
                         .toList();
-        return all == null || here.isEmpty()
+        return all == null || map.local().attachedAddresses().isEmpty()
                 ? NftRuleset.Isolation.NONE
                 : new NftRuleset.Isolation(
                         List.of(all, NodeAddress.container(cluster.id(), all)), here);

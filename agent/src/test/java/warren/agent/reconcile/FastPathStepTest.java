@@ -230,6 +230,21 @@ class FastPathStepTest {
         assertFast(false);
     }
 
+    /// These packets arrive while the sender's ruleset is flushed.
+    @ParameterizedTest
+    @ValueSource(strings = {"OFF", "AUTO"})
+    void aNodeWithoutIsolatedContainersEnforcesIsolation(FastPathMode mode) throws IOException {
+        node = new WiredNode(mode, directory);
+        node.detachIsolated();
+        for (int i = 0; i < 8; i++) { // the family and the protocol are random
+            assertEquals(List.of(LOCAL), outputOf(packets.fromTunnel("10.100.10.2", LOCAL)));
+            assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
+            assertEquals(List.of(), outputOf(packets.fromTunnel("10.100.200.10", LOCAL)));
+            assertEquals(List.of(), outputOf(packets.vxlan("10.100.200.9", LOCAL)));
+            assertEquals(List.of(), outputOf(packets.fromContainer(LOCAL, "10.100.200.10")));
+        }
+    }
+
     private void assertFast(boolean expected) throws IOException {
         long before = node.forwarded();
         assertEquals(List.of(WiredNode.LAN), outputOf(packets.fromContainer(LOCAL, REMOTE)));

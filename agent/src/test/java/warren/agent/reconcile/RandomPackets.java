@@ -57,17 +57,17 @@ final class RandomPackets {
     Packet next() {
         String local = any(WiredNode.CONTAINERS);
         return switch (random.nextInt(4)) {
-            case 0 ->
-                    new Packet(
-                            WiredNode.TUNNEL,
-                            ByteBuffer.wrap(
-                                    ip(usually(any(REMOTE), any(ALL)), usually(local, any(ALL)))));
+            case 0 -> fromTunnel(usually(any(REMOTE), any(ALL)), usually(local, any(ALL)));
             case 1 -> vxlan(usually(any(REMOTE.subList(0, 4)), any(ALL)), usually(local, any(ALL)));
             default ->
                     random.nextInt(10) == 0
                             ? batch(local, any(ALL))
                             : fromContainer(local, any(ALL));
         };
+    }
+
+    Packet fromTunnel(String source, String destination) {
+        return new Packet(WiredNode.TUNNEL, ByteBuffer.wrap(ip(source, destination)));
     }
 
     Packet fromContainer(String source, String destination) {

@@ -362,6 +362,14 @@ final class WiredNode implements AutoCloseable {
         pass();
     }
 
+    /// Keeps only the containers of the default network.
+    void detachIsolated() throws IOException {
+        map.update(
+                local ->
+                        local.withContainers(local.containers().subList(0, CONTAINERS.size() - 2)));
+        pass();
+    }
+
     /// What `warren trust --remove` does before it returns.
     void distrust() throws IOException {
         run(() -> firewall.secure(map, kernel.snapshot(), List.of()));
