@@ -24,10 +24,13 @@ import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.problem.Refusal;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.Finding;
@@ -100,9 +103,38 @@ public final class Attachments {
             String name, ContainerNames names, Path netns, @Nullable IpPrefix wanted)
             throws IOException {
         if (wanted != null && wanted.isSingle()) {
+            requireUnusedElsewhere(wanted.address());
             awaitRecall(wanted.address(), names);
         }
         return await(() -> containers.reserve(name, netns, wanted, members(), host.nanoTime()));
+    }
+
+    /// Refuses an address in another node's block while that node publishes a name for it. A claim
+    /// would not find out, because a stopped agent cannot object. Waits one gossip round first, in
+    /// case the container has just been removed.
+    private void requireUnusedElsewhere(IpAddress address) throws RefusedException {
+        NetworkMap now = map.get();
+        NodeId id = now.owner(address);
+        Member owner = id == null ? null : now.member(id);
+        if (owner == null
+                || reserved().containsValue(address)
+                || now.blocks(owner.record()).contains(IpPrefix.of(address))) {
+            return; // the claims decide
+        }
+        boolean dead = owner.state() == MemberState.DEAD;
+        if (!dead) {
+            host.await(() -> step.nameOf(address) == null, POLL_NANOS, AddressPlan.SETTLE_NANOS);
+        }
+        String user = step.nameOf(address);
+        if (user != null) {
+            throw Refusal.of(
+                    address + " is in use on node " + owner.record().name() + " by " + user,
+                    dead
+                            ? "that node's agent does not answer; if the node is gone, release its addresses with `warren forget "
+                                    + id
+                                    + "`"
+                            : null);
+        }
     }
 
     /// The addresses that other nodes' access rules admit.
@@ -206,6 +238,9 @@ public final class Attachments {
     ///
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(String key, @Nullable IpPrefix wanted) throws IOException {
+        if (wanted != null && wanted.isSingle()) {
+            requireUnusedElsewhere(wanted.address());
+        }
         return await(() -> containers.hold(key, wanted, members(), host.nanoTime()));
     }
 

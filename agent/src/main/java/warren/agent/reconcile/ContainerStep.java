@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.AddressUse;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
@@ -21,7 +22,7 @@ import warren.linux.route.Link;
 import warren.net.IpAddress;
 
 /// Keeps the map's containers and addresses current, and applies the map's MTU to the containers.
-/// Confined to the reconcile loop, except for [#setNames].
+/// Confined to the reconcile loop, except for [#setNames] and [#nameOf].
 public final class ContainerStep {
     private static final Logger LOG = System.getLogger(ContainerStep.class.getName());
 
@@ -40,6 +41,11 @@ public final class ContainerStep {
 
     Containers containers() {
         return containers;
+    }
+
+    /// The name that an address's owner publishes for it; null if there is none. Thread-safe.
+    @Nullable String nameOf(IpAddress address) {
+        return names.nameOf(address);
     }
 
     void publish() {
