@@ -17,6 +17,7 @@ import warren.agent.container.Ports;
 import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.map.NetworkMap;
+import warren.agent.names.ClientNames;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -99,6 +100,22 @@ public record Admissions(AccessFilters filters, Map<IpAddress, NodeId> issuers) 
             }
         }
         return found;
+    }
+
+    /// Whether an entry of a container's rule lists a client's name, but does not admit its
+    /// address.
+    boolean isPending(Container container, NamedAddress client) {
+        AccessRule rule = container.rule();
+        return rule != null
+                && !admitting(container, client.address())
+                        .containsAll(
+                                rule.entries().stream()
+                                        .filter(it -> !it.isForAnyone())
+                                        .filter(
+                                                it ->
+                                                        ClientNames.of(it, container)
+                                                                .contains(client.name()))
+                                        .toList());
     }
 
     /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the

@@ -33,6 +33,7 @@ public final class GrantExchange {
     private final LiveMap map;
     private final Names names;
     private final AgentSocket socket;
+    private final AdmissionGate gate;
     private final RandomGenerator random;
 
     private final AccessFindings findings = new AccessFindings();
@@ -47,11 +48,13 @@ public final class GrantExchange {
             LiveMap map,
             Names names,
             AgentSocket socket,
+            AdmissionGate gate,
             RandomGenerator random) {
         this.access = access;
         this.map = map;
         this.names = names;
         this.socket = socket;
+        this.gate = gate;
         this.random = random;
     }
 
@@ -100,6 +103,7 @@ public final class GrantExchange {
 
     /// Sends what is due. Call it after each change, and at least every second.
     public void poll(long nowNanos) {
+        gate.prune(names::withRules);
         if (!access.isRouted()) {
             return; // an earlier agent's ruleset may admit anything it was granted
         }

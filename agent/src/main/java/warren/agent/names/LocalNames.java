@@ -104,4 +104,16 @@ record LocalNames(
                 ? Scope.HOST
                 : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));
     }
+
+    /// The attachment from which a DNS client sends to another container; null if the client is not
+    /// a named container on the target's network.
+    @Nullable Container source(OverlayNetwork overlay, List<IpAddress> client, IpAddress target) {
+        return client.stream()
+                .map(containers::get)
+                .filter(Objects::nonNull)
+                .filter(it -> !it.isUnnamed() && !it.address().equals(target))
+                .filter(it -> overlay.around(it.address()).equals(overlay.around(target)))
+                .findFirst()
+                .orElse(null);
+    }
 }

@@ -200,6 +200,15 @@ final class NameTable {
                 && networks.test(map.cluster().network().around(entry.address));
     }
 
+    /// Whether any container has an access rule.
+    synchronized boolean hasRules() {
+        return index.containsKey(NameEncoding.PROTECTED);
+    }
+
+    synchronized boolean hasRule(IpAddress address) {
+        return entries(NameEncoding.PROTECTED).stream().anyMatch(it -> it.address.equals(address));
+    }
+
     synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
         return entries("." + name).stream().anyMatch(it -> counts(it, networks));
     }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.Ipv6Answers;
+import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsListeners;
 import warren.agent.host.Host;
@@ -48,8 +51,17 @@ public final class Names implements AutoCloseable {
 
     private volatile LocalNames local = LocalNames.NONE;
     private final NameTable table;
+    private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
 
-    public Names(Host host, LiveMap map, GossipLoop gossip, Ipv6Answers ipv6) throws IOException {
+    /// @param admission completes once the access rule at an address is in force for a container
+    public Names(
+            Host host,
+            LiveMap map,
+            GossipLoop gossip,
+            Ipv6Answers ipv6,
+            BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
+            throws IOException {
+        this.admission = admission;
         this.host = host;
         this.map = map;
         this.table = new NameTable(map.get());
@@ -110,6 +122,14 @@ public final class Names implements AutoCloseable {
         @Override
         public boolean isStarting(List<IpAddress> client) {
             return !Collections.disjoint(local.starting(), client);
+        }
+
+        @Override
+        public CompletableFuture<?> admission(List<IpAddress> client, IpAddress target) {
+            Container source = local.source(map.get().cluster().network(), client, target);
+            return source == null
+                    ? CompletableFuture.completedFuture(true)
+                    : admission.apply(source, target);
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import warren.agent.dns.Upstream;
 import warren.net.IpAddress;
 
 /// Answers a query from the [Zone] or forwards it. It delays a negative response while the name may
-/// be about to arrive, so that an existing name is never denied. Thread-safe.
+/// be about to arrive, so that an existing name is never denied. It delays the address of a
+/// container with an access rule until that rule is in force for the client. Thread-safe.
 record Resolver(Zone zone, Directory directory, Duration maxDelay) implements DnsHandler {
     /// Below musl's retry interval of 2.5 s.
     static final Duration MAX_DELAY = Duration.ofSeconds(2);
@@ -33,6 +35,9 @@ record Resolver(Zone zone, Directory directory, Duration maxDelay) implements Dn
         /// Whether Docker is about to report the names, networks and links of this local container.
         boolean isStarting(List<IpAddress> client);
 
+        /// Completes once the target's access rule is in force for the client.
+        CompletableFuture<?> admission(List<IpAddress> client, IpAddress target);
+
         /// False after a start, until the names of other nodes are up to date.
         boolean isSynchronized();
     }
@@ -40,10 +45,30 @@ record Resolver(Zone zone, Directory directory, Duration maxDelay) implements Dn
     @Override
     public CompletableFuture<byte[]> answer(
             DnsQuery query, List<IpAddress> client, Upstream upstream) {
-        return directory.isStarting(client)
-                ? await(() -> !directory.isStarting(client))
-                        .thenCompose(_ -> resolve(query, client, upstream))
-                : resolve(query, client, upstream);
+        long deadlineNanos = System.nanoTime() + maxDelay.toNanos();
+        CompletableFuture<byte[]> response =
+                directory.isStarting(client)
+                        ? await(() -> !directory.isStarting(client))
+                                .thenCompose(_ -> resolve(query, client, upstream))
+                        : resolve(query, client, upstream);
+        return response.thenCompose(it -> holdUntilAdmitted(query, client, it, deadlineNanos));
+    }
+
+    private CompletableFuture<byte[]> holdUntilAdmitted(
+            DnsQuery query, List<IpAddress> client, byte[] response, long deadlineNanos) {
+        NameTable table = directory.table();
+        if (!table.hasRules() || DnsHeader.answerCount(response) == 0) {
+            return CompletableFuture.completedFuture(response);
+        }
+        CompletableFuture<?>[] admissions =
+                Zone.containers(query.name(), table, directory.scope(client)).stream()
+                        .filter(table::hasRule)
+                        .map(it -> directory.admission(client, it))
+                        .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(admissions)
+                .thenApply(_ -> response)
+                .completeOnTimeout(
+                        response, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     private CompletableFuture<byte[]> resolve(

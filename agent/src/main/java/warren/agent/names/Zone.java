@@ -64,6 +64,15 @@ final class Zone {
                 : reverse(query, address, table, scope);
     }
 
+    /// The IPv4 addresses of the containers that a name stands for, with or without a domain.
+    static List<IpAddress> containers(String name, NameTable table, Scope scope) {
+        String suffix = name.endsWith(SEARCH_SUFFIX) ? SEARCH_SUFFIX : SUFFIX;
+        return scope.find(
+                table,
+                name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name,
+                false);
+    }
+
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA
     /// and MX records. A node that is named after its public host name hides nothing.
     private byte @Nullable [] lookUpShort(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
+import warren.agent.access.AdmissionGate;
 import warren.agent.access.GrantExchange;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
@@ -184,9 +185,10 @@ final class NodeComponents {
                         notices::hasConfirmed,
                         services.keyRotation().orElse(null));
         filter = host.openFilter(config.runDirectory());
-        names = new Names(host, map, gossip, services.dnsIpv6());
         socket = new AgentSocket(host, NodeAddress.of(cluster.id(), self));
-        grants = new GrantExchange(access, map, names, socket, host.random());
+        var gate = new AdmissionGate(host, map, socket, access::inForce);
+        names = new Names(host, map, gossip, services.dnsIpv6(), gate::await);
+        grants = new GrantExchange(access, map, names, socket, gate, host.random());
 
         var trusted = new TrustedSubnets(config.trusted(), cluster.network().prefix(), settings);
         var containerStep = new ContainerStep(containers, map, names);

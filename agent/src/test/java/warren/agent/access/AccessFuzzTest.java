@@ -27,5 +27,7 @@ final class AccessFuzzTest {
         if (message != null) {
             assertEquals(message, GrantMessage.parse(message.encode()));
         }
+AdmissionMessage admission = AdmissionMessage.parse(datagram);
+if (admission != null) { assertEquals(admission, AdmissionMessage.parse(admission.encode())); }
     }
 }
