@@ -9,7 +9,7 @@ import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Connects containers to the host and disconnects them. Confined to the reconcile loop. The
+/// Connects containers to the host and disconnects them. Confined to one thread. The
 /// reconciler configures the host's end: sysctls, addresses, routes, the ruleset and link state.
 public interface Attacher extends AutoCloseable {
     /// Identifies the namespace at a path.
@@ -34,6 +34,12 @@ public interface Attacher extends AutoCloseable {
     /// The current state of the container's end; null if it is gone. Not for an end that an engine
     /// moves.
     @Nullable ContainerLink link(Container container) throws IOException;
+
+    /// What cuts the container off from inside; null if nothing does, or if its namespace cannot be
+    /// inspected.
+    ///
+    /// @param network the IPv4 prefix of the network that it is on
+    @Nullable LinkFault fault(Container container, IpPrefix network);
 
     /// Sets the MTU of the container's end, if it differs.
     void resize(Container container, int mtu) throws IOException;

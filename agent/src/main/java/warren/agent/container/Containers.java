@@ -38,7 +38,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The node's containers and their addresses, in memory and on disk. Confined to the reconcile
-/// loop, except for [#setNames] and [#all].
+/// loop, except for [#setNames], [#all] and [#unlinked].
 ///
 /// The order of writes protects addresses in a crash: an address is saved before a container gets
 /// it, and freed on disk only after the container has lost it.
@@ -61,6 +61,8 @@ public final class Containers {
     private final OverlayNetwork network;
     private final AddressPlan plan;
     private final SortedMap<String, Container> attached = new ConcurrentSkipListMap<>();
+
+    private final Map<String, Container> unlinked = new ConcurrentSkipListMap<>();
 
     /// When an address was reserved, by the name of a container that is not attached yet.
     private final Map<String, Long> reserved = new HashMap<>();
@@ -135,6 +137,11 @@ public final class Containers {
 
     public Collection<Container> all() {
         return List.copyOf(attached.values());
+    }
+
+    /// The containers whose link has disappeared while their engine still holds their address.
+    public List<Container> unlinked() {
+        return List.copyOf(unlinked.values());
     }
 
     public List<Claim> claims() {
@@ -467,6 +474,7 @@ public final class Containers {
         List<Container> detached = new ArrayList<>();
         try {
             for (String name : names) {
+                unlinked.remove(name);
                 Container container = attached.get(name);
                 if (container != null) {
                     attacher.detach(container);
@@ -504,14 +512,17 @@ public final class Containers {
     ///
     /// @param present the names of the host's links
     public void sweep(Collection<String> present, int mtu) throws IOException {
-        List<String> gone = new ArrayList<>();
+        List<Container> gone = new ArrayList<>();
         for (Container container : attached.values()) {
             if (!attacher.isAlive(container)) {
                 LOG.log(Level.INFO, "container is gone name={0}", container.name());
-                gone.add(container.name());
+                gone.add(container);
             }
         }
-        detachAll(gone);
+        detachAll(gone.stream().map(Container::name).toList());
+        gone.stream()
+                .filter(it -> it.namespace() == null)
+                .forEach(it -> unlinked.put(it.name(), it));
         Set<String> links = Set.copyOf(present);
         for (Container container : attached.values()) {
             if (!links.contains(container.hostInterface())) {

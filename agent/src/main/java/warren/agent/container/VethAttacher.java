@@ -248,6 +248,19 @@ public final class VethAttacher implements Attacher {
     }
 
     @Override
+    public @Nullable LinkFault fault(Container container, IpPrefix network) {
+        try (NetworkNamespace namespace = open(container)) {
+            Link end = host.link(container.hostInterface());
+            return end == null
+                    ? LinkFault.DELETED
+                    : LinkInspection.run(namespace, end, container.address(), network);
+        } catch (IOException e) { // it is starting or stopping
+            LOG.log(Level.DEBUG, "container not inspected reason={0}", e.getMessage());
+            return null;
+        }
+    }
+
+    @Override
     public void resize(Container container, int mtu) throws IOException {
         try (NetworkNamespace namespace = open(container);
                 Rtnetlink inside = Rtnetlink.open(namespace)) {

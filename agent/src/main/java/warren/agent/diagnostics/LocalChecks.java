@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.AddressUse;
+import warren.agent.container.Attacher;
 import warren.agent.container.Container;
+import warren.agent.container.LinkFault;
 import warren.agent.device.Device;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
@@ -16,6 +19,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalNat;
+import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
 import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
@@ -72,6 +76,9 @@ record LocalChecks(
                 Container container = map.get().container(address);
                 if (container != null) {
                     seen.add(containerState(container, address, snapshot));
+                    if (conflict(container) != null) {
+                        continue; // the address is rightly routed to the node that keeps it
+                    }
                 }
                 // An unused address in this node's own blocks rightly has no route.
                 if (container != null || !map.get().own().id().equals(map.get().owner(address))) {
@@ -147,15 +154,37 @@ record LocalChecks(
     }
 
     private SideChecks.ContainerState containerState(
-            Container container, IpAddress address, Snapshot snapshot) {
+            Container container, IpAddress address, Snapshot snapshot) throws IOException {
         Link link = snapshot.link(container.hostInterface());
         boolean attached = link != null && link.up() && link.carrier();
+        Finding conflict = conflict(container);
+        boolean answers = conflict == null && attached && exchangesPings(container, address);
         return new SideChecks.ContainerState(
                 container.title(),
                 address.toString(),
                 container.namespacePath().toString(),
                 attached,
-                attached && exchangesPings(container, address));
+                answers,
+                answers || conflict != null ? conflict : linkFault(container));
+    }
+
+    private @Nullable Finding conflict(Container container) {
+        NetworkMap now = map.get();
+        return now.local().addresses().conflicts().stream()
+                .filter(it -> it.container().equals(container.name()))
+                .map(it -> AddressUse.describe(it, now.view().members(), _ -> container.title()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Finding linkFault(Container container) throws IOException {
+        try (Attacher attacher = host.openAttacher()) {
+            LinkFault fault =
+                    attacher.fault(
+                            container,
+                            map.get().cluster().network().around(container.address()).prefix());
+            return fault == null ? null : fault.describe(container);
+        }
     }
 
     /// Docker's containers on an isolated network have no route to this node's overlay address, so

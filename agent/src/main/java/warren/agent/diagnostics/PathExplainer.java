@@ -70,6 +70,10 @@ record PathExplainer(
                             eviction.name() + " was evicted from the cluster",
                             "to rejoin, run `warren leave --force` and `warren join -` there"));
         }
+        Container sender = sender(source);
+        if (sender != null && map.get().local().addresses().hasConflict(sender)) {
+            return explainLocal(source, null); // none of its packets leave this node
+        }
         Finding isolation = isolation(source, end);
         if (isolation != null) {
             return bad("network", isolation);

@@ -47,12 +47,22 @@ record SideChecks(
     ///
     /// @param up whether its interface exists and is up
     /// @param answers whether it answers a ping from its own node
-    record ContainerState(String name, String address, String netns, boolean up, boolean answers) {
+    /// @param cause why it does not answer; null if it does, or if that is unknown
+    record ContainerState(
+            String name,
+            String address,
+            String netns,
+            boolean up,
+            boolean answers,
+            @Nullable Finding cause) {
         String title() {
             return "container " + name + " (" + address + ")";
         }
 
         @Nullable Finding finding() {
+            if (cause != null) {
+                return cause;
+            }
             if (!up) {
                 return ProblemCode.CONTAINER_DOWN.of(
                         title() + " has no working interface",
@@ -86,7 +96,7 @@ record SideChecks(
         if (found.stream().allMatch(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)) {
             Stream.of(
                             containers.stream()
-                                    .filter(each -> !each.up)
+                                    .filter(each -> !each.up || each.cause != null)
                                     .map(ContainerState::finding),
                             routes.stream().map(RouteLookup::finding),
                             containers.stream().map(ContainerState::finding),
@@ -100,6 +110,10 @@ record SideChecks(
     }
 
     private static boolean affectsPaths(Finding finding) {
+        if (ProblemCode.CONTAINER_DOWN.matches(finding)) {
+            return false; // it may be about any container, and those on the path are in
+            // `containers`
+        }
         ProblemCode.Impact impact = ProblemCode.impact(finding);
         return impact == ProblemCode.Impact.TUNNEL || impact == ProblemCode.Impact.CONTAINERS;
     }

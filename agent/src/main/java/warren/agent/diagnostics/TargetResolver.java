@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
 import warren.agent.container.Ports;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -116,6 +117,11 @@ record TargetResolver(
             throw Refusal.of(
                     found.size() + " containers are called " + wanted + ": " + addresses,
                     "specify one by its address");
+        }
+        // After an address conflict, the address of a local container leads to another node.
+        Container here = map.get().container(found.getFirst());
+        if (here != null && here.title().equalsIgnoreCase(wanted)) {
+            return new Target(null, here.address());
         }
         return at(found.getFirst());
     }

@@ -20,6 +20,7 @@ import warren.agent.container.Containers;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
 import warren.agent.device.LastEndpoints;
+import warren.agent.diagnostics.ContainerHealth;
 import warren.agent.diagnostics.DeviceChecks;
 import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.DuplicateNodes;
@@ -282,6 +283,8 @@ final class NodeComponents {
 
         routes = new RouteHealth(host, cluster, overlap);
         health = new LocalHealth(host, map);
+        health.add(
+                Check.CONTAINERS, new ContainerHealth(host, map, containers::unlinked)::problems);
         report =
                 new StatusReport(host, map, gossip, paths, secretRotator, reconciler::observePeers);
         diagnostics =

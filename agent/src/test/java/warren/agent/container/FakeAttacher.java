@@ -29,6 +29,11 @@ public final class FakeAttacher implements Attacher {
     final Set<Path> taken = new HashSet<>();
     public boolean broken;
     public int aliveChecks;
+public int inspections;
+
+/// By container name.
+public final Map<String, LinkFault> faults = new HashMap<>();
+
     public Runnable onUnplug = () -> {};
     private final @Nullable FakeKernel kernel;
 
@@ -131,6 +136,12 @@ public final class FakeAttacher implements Attacher {
     }
 
     @Override
+public @Nullable LinkFault fault(Container container, IpPrefix network) {
+inspections++;
+return faults.get(container.name());
+}
+
+@Override
     public void resize(Container container, int mtu) {}
 
     @Override

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.container;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.process.Tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -165,7 +168,32 @@ class VethAttacherTest {
         }
     }
 
-    private static void plugTwo(
+    @ParameterizedTest
+@CsvSource(textBlock = """
+    DELETED, ip link delete eth0
+    DOWN, ip link set eth0 down
+    NO_ROUTE, ip link set eth0 down; ip link set eth0 up
+    NO_ROUTE, ip route flush table main
+    NO_ROUTE, ip route flush via 169.254.1.1
+    NO_ROUTE, ip route flush dev eth0; ip route add default dev lo
+    NO_ADDRESS, ip address flush dev eth0
+    , true
+    , ip route flush 10.100.0.0/16
+    , ip route del default; ip route add 0.0.0.0/1 dev lo; ip route add 128.0.0.0/1 dev lo
+    , ip route flush dev eth0; ip route add 10.100.4.0/24 via 169.254.1.1 dev eth0 onlink table 9; ip rule add from 10.100.0.2 table 9
+    , echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6
+    """)
+void findsOnlyChangesThatCutAContainerOff(LinkFault expected, String script) throws IOException {
+ try (var host = NetworkNamespace.createUnnamed(); var inside = NetworkNamespace.createUnnamed(); var attacher = host.run(VethAttacher::open)) {
+  Container container = container(inside, inside.id());
+  attacher.attach(container, IPV6, NETWORK, 1420);
+  Tool.run("", "nsenter", "--net=" + host.path(), "ip", "link", "set", container.hostInterface(), "up");
+  Tool.run("", "nsenter", "--net=" + inside.path(), "sh", "-ec", script);
+  assertEquals(expected, attacher.fault(container, NETWORK.getFirst()));
+ }
+}
+
+private static void plugTwo(
             VethAttacher attacher, NetworkNamespace inside, boolean separateFirst)
             throws IOException {
         var separate =

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,9 +20,11 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
+import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.WhyRequest;
 import warren.net.IpAddress;
 
 /// Moves a fixed address from node a to node b, and watches from node c.
@@ -99,11 +102,67 @@ class AddressTakeoverTest {
     }
 
     @Test
-    void anAddressInADeadNodesBlockMovesAtOnce() throws IOException {
-        a.attach();
+    void anUnusedAddressInADeadNodesBlockMovesAtOnce() throws IOException {
+        MemoryContainer gone = MemoryContainer.start(a, "gone", null, null);
+        gone.stop();
+        agents.pass(Duration.ofSeconds(3));
         cutOff(a);
-        attach(b, a.container());
-        assertServes(b, a.container());
+        attach(b, gone.address());
+        assertServes(b, gone.address());
+    }
+
+    @Test
+    void anAutomaticAddressMovesRightAfterItsContainerStops() throws IOException {
+        MemoryContainer old = MemoryContainer.start(a, "old", null, null);
+        agents.pass(Duration.ofSeconds(3));
+        old.stop();
+        attach(b, old.address());
+        assertServes(b, old.address());
+    }
+
+    @Test
+    void aContainerKeepsItsAutomaticAddressWhileItsAgentIsStopped() throws IOException {
+        IpAddress address = MemoryContainer.start(a, "shop", null, null).address();
+        agents.pass(Duration.ofSeconds(3));
+        a.kill();
+        RefusedException early = assertThrows(RefusedException.class, () -> attach(b, address));
+        assertEquals(address + " is in use on node a by shop", early.problem().error());
+
+        agents.pass(Duration.ofSeconds(90));
+        RefusedException late =
+                assertThrows(
+                        RefusedException.class,
+                        () -> MemoryContainer.startUnnamed(b, "new", address, null));
+        assertTrue(
+                late.problem().line().matches(".*node a by shop.*warren forget.*"), late::toString);
+        assertEquals(a.host().tunnel().publicKey(), c.host().tunnel().route(address));
+
+        b.daemon().node().forget(new NodeRequest("a"));
+        attach(b, address);
+        assertServes(b, address);
+    }
+
+    @Test
+    void whyNamesAnAddressConflict() throws IOException {
+        attach(a, FIXED);
+        cutOff(a);
+        b.daemon().node().forget(new NodeRequest("a"));
+        attach(b, "loser", FIXED);
+        MemoryContainer.start(b, "client", null, null);
+        agents.unite();
+        agents.pass(Duration.ofSeconds(90));
+
+        for (WhyRequest path :
+                List.of(
+                        new WhyRequest("client", "db"),
+                        new WhyRequest("client", "loser"),
+                        new WhyRequest("loser", "client"),
+                        new WhyRequest("loser", "c"))) {
+            Explanation result = b.daemon().node().why(path);
+            assertTrue(result.verdict().contains(conflict(b).cause()), result::toString);
+            assertFalse(result.toString().contains("another program"), result::toString);
+            assertEquals(path.to().equals("db"), result.good(), result::toString);
+        }
     }
 
     private void cutOff(Agent node) {

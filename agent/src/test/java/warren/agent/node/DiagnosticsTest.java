@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.container.LinkFault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,6 +90,26 @@ class DiagnosticsTest {
     }
 
     @Test
+void aFaultInsideAContainerIsReportedOnlyForThatContainer() throws IOException {
+ MemoryContainer.start(b, "broken", null, null);
+ assertEquals(List.of(), b.daemon().status().problems());
+ int inspections = b.host().containers().inspections;
+ assertEquals(List.of(), b.daemon().status().problems());
+ b.host().containers().faults.put("broken", LinkFault.NO_ROUTE);
+ agents.pass(Duration.ofSeconds(25));
+ assertEquals(inspections, b.host().containers().inspections, "cached, and then idle");
+
+ String problems = b.daemon().status().problems().toString();
+ assertTrue(problems.matches(".*container broken .* has no route.*"), problems);
+ for (Agents.Agent from : List.of(a, b)) {
+  Explanation other = why(from, null, b.container().toString());
+  assertTrue(other.good() && !other.verdict().contains("broken"), other::toString);
+ }
+ b.host().containers().faults.clear();
+ assertEquals(List.of(), b.daemon().status().problems());
+}
+
+@Test
     void acceptsOtherSpellingsOfNames() throws IOException {
         for (String name : List.of("B", "b.warren.internal", "“B.Warren.Internal.”")) {
             String verdict = why(c, "a.", name).verdict();
