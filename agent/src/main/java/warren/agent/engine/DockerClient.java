@@ -70,10 +70,11 @@ final class DockerClient implements DockerApi {
 
     @Override
     public Response request(String method, String path, String body) throws IOException {
+String target = versionPrefix() + path;
         UnixHttp http = connect();
         try (http) {
             UnixHttp.Response response =
-                    http.send(method, path, body.getBytes(StandardCharsets.UTF_8));
+                    http.send(method, target, body.getBytes(StandardCharsets.UTF_8));
             return new Response(response.status(), DockerFields.read(path, response.body()));
         } catch (IOException | JacksonException e) {
             throw failure(method + " " + path, e);
@@ -84,7 +85,7 @@ final class DockerClient implements DockerApi {
     public Events events() throws IOException {
         // Docker sends the headers before it subscribes; `since` replays the events in that gap.
         String path =
-                "/events?since="
+                versionPrefix() + "/events?since="
                         + clock.instant().getEpochSecond()
                         + "&filters="
                         + URLEncoder.encode(DockerEvent.FILTER, StandardCharsets.UTF_8);
@@ -104,7 +105,20 @@ final class DockerClient implements DockerApi {
         }
     }
 
-    private record EventStream(UnixHttp http, JsonParser json) implements Events {
+    /// The daemon's own API version, such as `/v1.41`. No fixed version would do: Docker 20.10 ends
+/// at 1.41, and 29.0 starts at 1.44. It is not cached, because Docker can be replaced while the
+/// agent runs. Empty if a proxy in front of the socket hides the version.
+private String versionPrefix() throws IOException {
+ UnixHttp http = connect();
+ try (http) {
+  String version = http.send("GET", "/_ping", new byte[0]).headers().getOrDefault("api-version", "");
+  return version.matches("[0-9]+[.][0-9]+") ? "/v" + version : "";
+ } catch (IOException e) {
+  throw failure("GET /_ping", e);
+ }
+}
+
+private record EventStream(UnixHttp http, JsonParser json) implements Events {
         @Override
         public DockerEvent next() throws IOException {
             try {

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,7 +68,9 @@ class DockerClientTest {
         try (ServerSocketChannel server = listen(socket)) {
             FutureTask<DockerApi.Events> opening = new FutureTask<>(client(socket, null)::events);
             Thread.startVirtualThread(opening);
+            assertEquals("GET /_ping HTTP/1.1", respond(server, "Api-Version: 1.52"));
             try (SocketChannel peer = server.accept()) {
+                assertTrue(requestLine(peer).startsWith("GET /v1.52/events?"));
                 peer.write(
                         StandardCharsets.UTF_8.encode(
                                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"));
@@ -81,6 +86,48 @@ class DockerClientTest {
                 }
             }
         }
+    }
+
+    @Test
+    void requestsCarryTheVersionOfTheDaemonThatRunsNow() throws Exception {
+        Path socket = directory.resolve("s");
+        DockerClient client = client(socket, null);
+        Map<String, String> prefixes =
+                Map.of(
+                        "API-Version: 1.41",
+                        "/v1.41",
+                        "Api-Version: 1.52",
+                        "/v1.52",
+                        "Api-Version: 1/../x",
+                        "",
+                        "Server: proxy",
+                        "");
+        try (ServerSocketChannel server = listen(socket)) {
+            for (var each : prefixes.entrySet()) {
+                var request = new FutureTask<>(() -> client.get("/networks"));
+                Thread.startVirtualThread(request);
+                assertEquals("GET /_ping HTTP/1.1", respond(server, each.getKey()));
+                assertEquals(
+                        "GET " + each.getValue() + "/networks HTTP/1.1",
+                        respond(server, each.getKey()));
+                assertTrue(request.get().isSuccess());
+            }
+        }
+    }
+
+    /// Answers one request, and returns its first line.
+    private static String respond(ServerSocketChannel server, String header) throws IOException {
+        try (SocketChannel peer = server.accept()) {
+            String line = requestLine(peer);
+            peer.write(
+                    StandardCharsets.UTF_8.encode(
+                            "HTTP/1.1 200 OK\r\n" + header + "\r\nContent-Length: 0\r\n\r\n"));
+            return line;
+        }
+    }
+
+    private static String requestLine(SocketChannel peer) throws IOException {
+        return new BufferedReader(Channels.newReader(peer, StandardCharsets.UTF_8)).readLine();
     }
 
     private static void chunk(SocketChannel peer, String text) throws IOException {

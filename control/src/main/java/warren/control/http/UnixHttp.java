@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 
 /// One HTTP/1.1 (RFC 9112) exchange over a Unix socket. The JDK's client does not support Unix
 /// sockets, and a client library would take longer to start than a whole command.
@@ -23,7 +25,8 @@ public final class UnixHttp implements Closeable {
     private static final Duration FOREVER = Duration.ofDays(36_500);
 
     /// @param body valid until the exchange is closed; throws if the response is truncated
-    public record Response(int status, InputStream body) {}
+    /// @param headers by their lower-case names
+    public record Response(int status, InputStream body, Map<String, String> headers) {}
 
     private final TimedSocket socket;
     private final InputStream in;
@@ -56,7 +59,7 @@ public final class UnixHttp implements Closeable {
             throw malformed();
         }
         int status = Integer.parseInt(line.substring(9, 12));
-        return new Response(status, readHeaders(status));
+        return readHeaders(status);
     }
 
     /// Removes the deadline, for a long-lived body such as an event stream.
@@ -64,7 +67,8 @@ public final class UnixHttp implements Closeable {
         socket.setTimeout(FOREVER);
     }
 
-    private Body readHeaders(int status) throws IOException {
+    private Response readHeaders(int status) throws IOException {
+        Map<String, String> headers = new HashMap<>();
         long length = status == 204 || status == 304 ? 0 : -1;
         boolean chunked = false;
         int count = 0;
@@ -74,7 +78,9 @@ public final class UnixHttp implements Closeable {
                 throw malformed();
             }
             String value = line.substring(colon + 1).strip();
-            switch (line.substring(0, colon).toLowerCase(Locale.ROOT)) {
+            String name = line.substring(0, colon).toLowerCase(Locale.ROOT);
+            headers.put(name, value);
+            switch (name) {
                 case "content-length" -> length = size(value, 10);
                 case "transfer-encoding" -> chunked = value.equalsIgnoreCase("chunked");
                 default -> {}
@@ -83,7 +89,7 @@ public final class UnixHttp implements Closeable {
         if (!chunked && length < 0) {
             throw malformed();
         }
-        return new Body(chunked ? 0 : length, chunked);
+        return new Response(status, new Body(chunked ? 0 : length, chunked), headers);
     }
 
     private static long size(String text, int radix) throws IOException {
