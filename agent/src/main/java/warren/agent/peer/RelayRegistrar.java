@@ -179,9 +179,9 @@ final class RelayRegistrar {
         members.update(peers, nowNanos);
         try {
             members.save();
-            if (members.isEmpty() && nowNanos - usedNanos > IDLE_NANOS) {
-                stop();
-            }
+            if (members.isEmpty()) {
+problem = null; // no member needs the relay, and the next registration tries again
+if (nowNanos - usedNanos > IDLE_NANOS) { stop(); } }
         } catch (IOException e) {
             fail(e);
         }

@@ -60,7 +60,7 @@ public final class MemoryHost implements Host {
     private long skewSeconds;
 
     private @Nullable JoinHandler joinHandler;
-    private boolean losesWelcomes;
+    private boolean losesWelcomes; private boolean relayPortTaken;
     private boolean dropsPings;
     private boolean portTaken;
     private boolean portCheckFails;
@@ -320,9 +320,9 @@ loops.get(loop).timeOutAfter(calls, started); }
     }
 
     @Override
-    public boolean relay(Path directory) {
-        return true;
-    }
+    public boolean relay(Path directory) throws IOException { if (relayPortTaken) { throw new IOException("Address already in use"); } return true; }
+
+public void takeRelayPort() { relayPortTaken = true; }
 
     @Override
     public boolean webSocket(Path directory) {

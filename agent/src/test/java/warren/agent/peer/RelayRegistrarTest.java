@@ -3,6 +3,7 @@ package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,4 +145,15 @@ class RelayRegistrarTest {
         assertFalse(next.admit(A, HERE));
         assertEquals(List.of(), listed());
     }
+
+@Test void aFailureClearsWhenNoMemberNeedsTheRelay() {
+host.takeRelayPort();
+assertFalse(admit(A, HERE));
+desk.update(peers(A));
+assertNotNull(desk.problem());
+
+network.pass(Duration.ofMinutes(3));
+desk.update(peers(A));
+assertNull(desk.problem());
+}
 }
