@@ -86,7 +86,10 @@ public final class BuildStamp {
         }
     }
 
-    void replacementFailed(IOException cause) {
+    /// Notes that no process is serving, so none is outdated.
+void exited() { problem = null; }
+
+void replacementFailed(IOException cause) {
         failedNanos = nanoTime.getAsLong();
         problem =
                 ProblemCode.OUTDATED_PROCESS.of(

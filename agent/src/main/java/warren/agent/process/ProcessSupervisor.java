@@ -67,7 +67,7 @@ public final class ProcessSupervisor {
     /// @return false if it needs more time
     public boolean start(Duration timeout) throws IOException {
         cancelReplacement();
-        boolean ready = await(timeout);
+        stamp.exited(); boolean ready = await(timeout);
         if (ready) {
             stamp.started();
         }

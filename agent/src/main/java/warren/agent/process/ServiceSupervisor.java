@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
 import warren.linux.Processes;
@@ -21,7 +22,11 @@ public final class ServiceSupervisor {
 
     private final Path lock;
     private final Path settings;
-    private final ProcessSupervisor supervisor;
+    private final ProcessSupervisor supervisor; private final FreezeWatch freezes;
+
+/// The process that held the lock when [#ensure] began. The process may exit at any moment, for
+/// example because its port has changed.
+private Optional<ProcessHandle> holder = Optional.empty();
 
     /// @param command the process's subcommand
     /// @param lock the file that it has locked
@@ -30,7 +35,7 @@ public final class ServiceSupervisor {
             ProcessStarter starter, String command, Path directory, String lock, String settings) {
         this.lock = directory.resolve(lock);
         this.settings = directory.resolve(settings);
-        this.supervisor =
+        this.freezes = new FreezeWatch(command, System::nanoTime); this.supervisor =
                 new ProcessSupervisor(
                         new BuildStamp(
                                 command,
@@ -55,7 +60,9 @@ public final class ServiceSupervisor {
     ///
     /// @return whether a process is serving
     public boolean ensure() throws IOException {
-        if (supervisor.isStarting() || !ServiceProcess.isLocked(lock)) {
+        holder = findHolder();
+holder.ifPresent(freezes::check);
+if (supervisor.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
             return supervisor.start(Duration.ZERO);
         }
         if (supervisor.prepareReplacement()) {
@@ -69,14 +76,16 @@ public final class ServiceSupervisor {
         return true;
     }
 
-    private ProcessHandle running() throws IOException {
-        return Processes.lockHolder(lock)
+    /// Also empty if the process runs in another PID namespace.
+private Optional<ProcessHandle> findHolder() throws IOException { return Files.exists(lock) ? Processes.lockHolder(lock) : Optional.empty(); }
+
+private ProcessHandle running() throws IOException { return findHolder().or(() -> holder)
                 .orElseThrow(
                         () -> new IOException("cannot find the process that has locked " + lock));
     }
 
-    /// Why the process is still outdated; null if it is not.
+    /// Why the process is still outdated, or was recently killed; null if neither applies.
     public @Nullable Finding problem() {
-        return Files.exists(settings) ? supervisor.problem() : null;
+        Finding outdated = Files.exists(settings) ? supervisor.problem() : null; return outdated != null ? outdated : freezes.problem();
     }
 }

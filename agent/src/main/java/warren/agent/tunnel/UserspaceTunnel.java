@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.process.BuildStamp;
+import warren.agent.process.FreezeWatch;
 import warren.agent.process.ProcessStarter;
 import warren.agent.process.ProcessSupervisor;
 import warren.control.Finding;
@@ -28,7 +30,8 @@ import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
 
 /// The device of `warren wireguard IFACE`: a separate process that is controlled through its UAPI
-/// socket, and started if nothing listens there. A process of another build is replaced.
+/// socket, and started if nothing listens there. A process that is frozen or has another
+/// build is replaced.
 public final class UserspaceTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(UserspaceTunnel.class.getName());
 
@@ -40,7 +43,7 @@ public final class UserspaceTunnel implements Tunnel {
     private final Path socketDirectory;
     private final Path errors;
     private final Duration timeout;
-    private final ProcessSupervisor supervisor;
+    private final ProcessSupervisor supervisor; private final FreezeWatch freezes;
     private volatile String interfaceName;
 
     /// @param launcher the command that runs Warren, to which a subcommand is appended
@@ -83,7 +86,7 @@ public final class UserspaceTunnel implements Tunnel {
                         errors.resolveSibling(role + ".build"),
                         processes,
                         this::socketIdentity);
-        this.timeout = timeout;
+        this.timeout = timeout; this.freezes = new FreezeWatch(role, System::nanoTime);
         this.supervisor =
                 new ProcessSupervisor(
                         stamp,
@@ -140,7 +143,7 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public @Nullable Finding replacementProblem() {
-        return supervisor.problem();
+        Finding outdated = supervisor.problem(); return outdated != null ? outdated : freezes.problem();
     }
 
     @Override
@@ -200,8 +203,14 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public DeviceState state() throws IOException {
-        return new UapiClient(socket()).get();
-    }
+        try { return new UapiClient(socket()).get(); } catch (IOException e) { killIfFrozen(); throw e; }
+}
+
+/// The interface disappears with the process, and that event leads to a call of [#ensure].
+private void killIfFrozen() {
+Optional<ProcessHandle> stopped = StoppedTunnel.find(interfaceName, socket());
+try { if (stopped.isPresent()) { freezes.await(stopped.get()); } } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
+}
 
     @Override
     public void apply(DeviceConfig change) throws IOException {

@@ -3,6 +3,7 @@ package warren.agent.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -69,6 +70,9 @@ class ServiceSupervisorTest {
                     "the old relay exits",
                     () -> !old.isAlive() || (working.ensure() && !old.isAlive()));
             assertNull(working.problem());
+
+assertThrows(IOException.class, () -> { while (!broken.ensure()) { Thread.sleep(10); } });
+assertNull(broken.problem(), "a process that has exited is not outdated");
         } finally {
             old.destroyForcibly();
         }
