@@ -9,7 +9,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import warren.linux.udp.SendBatch;
-import warren.linux.udp.UdpSocket;
 import warren.websocket.LoopbackPort.Route;
 
 /// Sends the datagrams that one stream receives to 127.0.0.1. What the socket does not take at once
@@ -19,7 +18,7 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
     private static final int MESSAGES = 16;
 
     private final Arena arena;
-    private final UdpSocket socket;
+    private final LoopbackPort port;
     private final SendBatch batch;
     private final Route tunnel;
     private final Route relay;
@@ -28,9 +27,9 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
     private RunReader runs;
 
     private Delivery(
-            Arena arena, UdpSocket socket, Route tunnel, Route relay, BooleanSupplier admit) {
+            Arena arena, LoopbackPort port, Route tunnel, Route relay, BooleanSupplier admit) {
         this.arena = arena;
-        this.socket = socket;
+        this.port = port;
         this.memory = arena.allocate(WebSocketConnection.MAX_MESSAGE);
         this.runs = new RunReader(memory, this);
         this.batch = new SendBatch(arena, MESSAGES);
@@ -43,7 +42,7 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
     /// it. An interrupt closes the stream.
     static void run(
             DatagramStream stream,
-            UdpSocket socket,
+            LoopbackPort port,
             Route tunnel,
             Route relay,
             BooleanSupplier admit)
@@ -52,7 +51,7 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
                 new FutureTask<>(
                         () -> {
                             try (Arena arena = Arena.ofConfined()) {
-                                stream.run(new Delivery(arena, socket, tunnel, relay, admit));
+                                stream.run(new Delivery(arena, port, tunnel, relay, admit));
                                 return true;
                             }
                         });
@@ -99,7 +98,7 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
         }
         Route route = channel == Datagrams.TUNNEL ? tunnel : relay;
         int slot = batch.add(memory, offset, length);
-        batch.destination(slot, Integer.SIZE, 0, LOCALHOST, route.port());
+        batch.destination(slot, Integer.SIZE, 0, LOCALHOST, port.destinationPort(route, memory, offset, length));
         batch.source(slot, 0, route.address(), 0);
         if (length > size) {
             batch.segment(slot, size);
@@ -108,7 +107,7 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
 
     private void send() throws IOException {
         if (batch.count() > 0) {
-            boolean _ = socket.send(batch);
+            boolean _ = port.socket().send(batch);
             batch.clear();
         }
     }

@@ -2,6 +2,7 @@
 package warren.websocket;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,6 +22,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException.Kind;
 
 /// Connects to entry points: TCP, any proxy, TLS and the WebSocket handshake. Its errors name the
 /// step that failed. Blocks the calling thread.
@@ -44,36 +46,43 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
             socket =
                     proxy == null ? open(url.host(), url.port()) : open(proxy.host(), proxy.port());
         } catch (IOException e) {
-            throw failure(proxy == null ? "" : "cannot connect to the proxy " + proxy + ": ", e);
+            throw proxy == null ? failure(connectFailure(e), "", e) : failure(Kind.PROXY_UNREACHABLE, "cannot connect to the proxy " + proxy + ": ", e);
         }
         Watchdog watchdog = Watchdog.start(socket, HANDSHAKE_TIMEOUT);
-        String step = "the proxy " + proxy + ": ";
+        Kind kind = Kind.PROXY_UPSTREAM;
+String step = "the proxy " + proxy + ": ";
         try {
             if (proxy != null) {
                 proxy.connect(socket.getInputStream(), socket.getOutputStream(), url);
             }
             step = proxy == null ? "" : "through the proxy " + proxy + ": ";
-            SSLSocket tls = secure(socket, url);
+            kind = Kind.TLS; SSLSocket tls = secure(socket, url); kind = Kind.INTERRUPTED;
             return new Dialed(
                     WebSocketConnection.connect(tls.getInputStream(), tls.getOutputStream(), url),
                     socket,
                     watchdog);
         } catch (IOException e) {
             watchdog.close();
-            throw failure(step, watchdog.hasTimedOut() ? new IOException("timed out", e) : e);
+            throw failure(kind, step, watchdog.hasTimedOut() ? new IOException("timed out", e) : e);
         }
     }
 
-    private static IOException failure(String step, IOException e) {
+    private static Kind connectFailure(IOException e) {
+return switch (e) { case UnknownHostException _ -> Kind.UNKNOWN_HOST; case ConnectException _ -> Kind.REFUSED; default -> Kind.NO_RESPONSE; };
+}
+
+/// @param ofStep applies unless the exception is more specific
+private static DialException failure(Kind ofStep, String step, IOException e) {
+Kind kind = e instanceof DialException known ? known.kind() : ofStep;
         String reason;
-        if (e.getCause() instanceof CertificateException untrusted) {
+        if (e.getCause() instanceof CertificateException untrusted) { kind = Kind.CERTIFICATE;
             reason = String.valueOf(untrusted.getMessage());
         } else if (e instanceof UnknownHostException) {
             reason = "unknown host";
         } else {
             reason = (e instanceof SSLException ? "TLS failed: " : "") + e.getMessage();
         }
-        return new IOException(step + reason, e);
+        return new DialException(kind, step + reason, e);
     }
 
     /// Tries each address of the host.

@@ -8,8 +8,11 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Takes the head of an HTTP message from a stream, and nothing after it.
 final class HttpHead {
@@ -44,4 +47,10 @@ final class HttpHead {
         }
         return Integer.parseInt(line.group(1));
     }
+
+/// The comma-separated values of all headers with this name, in lower case.
+static List<String> values(byte[] head, String name) {
+String prefix = name.toLowerCase(Locale.ROOT) + ":";
+return new String(head, ISO_8859_1).toLowerCase(Locale.ROOT).lines().filter(line -> line.startsWith(prefix)).flatMap(line -> Stream.of(line.substring(prefix.length()).split(",", -1))).map(String::strip).toList();
+}
 }

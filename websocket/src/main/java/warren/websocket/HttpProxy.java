@@ -9,10 +9,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException.Kind;
 
 /// An HTTP proxy that supports `CONNECT`. Its text form and its errors omit the credentials.
 ///
@@ -55,20 +57,20 @@ public record HttpProxy(String host, int port, @Nullable String credentials) {
             request += "Proxy-Authorization: Basic " + encoded + "\r\n";
         }
         out.write((request + "\r\n").getBytes(US_ASCII));
-        int status = HttpHead.status(HttpHead.read(in));
-        if (status / 100 != 2) {
-            throw new IOException(reason(status) + ", HTTP status " + status);
-        }
-    }
+        byte[] response = HttpHead.read(in);
+int status = HttpHead.status(response);
+if (status / 100 != 2) { throw refusal(status, HttpHead.values(response, "Proxy-Authenticate")); }
+}
 
-    private String reason(int status) {
-        if (status == 407) {
-            return credentials == null
-                    ? "requires a user name and password"
-                    : "rejected the user name and password";
-        }
-        return status >= 500 ? "cannot reach the entry point" : "refused the connection";
-    }
+private DialException refusal(int status, List<String> challenges) {
+String suffix = ", HTTP status " + status;
+if (status >= 500) { return new DialException(Kind.PROXY_UPSTREAM, "cannot reach the entry point" + suffix); }
+if (status != 407) { return new DialException(Kind.PROXY_DENIED, "refused the connection" + suffix); }
+if (!challenges.isEmpty() && challenges.stream().noneMatch(it -> it.startsWith("basic"))) {
+return new DialException(Kind.PROXY_SCHEME, "does not offer Basic authentication" + suffix); }
+String reason = credentials == null ? "requires a user name and password" : "rejected the user name and password";
+return new DialException(Kind.PROXY_CREDENTIALS, reason + suffix);
+}
 
     @Override
     public String toString() {

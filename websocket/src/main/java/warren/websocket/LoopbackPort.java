@@ -4,10 +4,12 @@ package warren.websocket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import warren.linux.EventFd;
 import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
@@ -16,7 +18,8 @@ import warren.linux.udp.UdpPort;
 import warren.linux.udp.UdpSocket;
 
 /// The UDP socket between all [DatagramStream]s and this node's tunnel and relay. It sends only to
-/// 127.0.0.1, and ignores datagrams from other ports than those of a stream's routes. Thread-safe.
+/// 127.0.0.1, and ignores datagrams from other ports than those of a stream's routes, except for
+/// probes from the [ProbePorts]. Thread-safe.
 final class LoopbackPort implements Closeable {
     private static final int MESSAGES = 16;
     private static final int BUFFER_BYTES = 4 << 20;
@@ -54,6 +57,7 @@ final class LoopbackPort implements Closeable {
     private final Map<Long, Target> targets = new TreeMap<>();
     private volatile Table table = new Table(targets);
     private volatile boolean stopped;
+private volatile @Nullable Settings settings;
 
     private LoopbackPort(UdpPort port) throws ErrnoException {
         this.port = port;
@@ -73,7 +77,25 @@ final class LoopbackPort implements Closeable {
         return port.port();
     }
 
-    /// Runs a stream until its connection ends or the thread is interrupted. It takes over the
+    /// Applies to running streams too, because a restarted agent has new [ProbePorts].
+void update(Settings next) { settings = next; }
+
+/// The local port for a datagram that has arrived on a route.
+int destinationPort(Route route, MemorySegment memory, int offset, int length) {
+Settings now = settings;
+return now != null && now.probes().isProbe(memory, offset, length) ? now.probePort(route.port()) : route.port();
+}
+
+/// The port of the route to which a local datagram belongs.
+private int routePort(ReceiveBatch batch, int slot) {
+Settings now = settings;
+int source = batch.sourcePort(slot);
+return now != null && now.probes().isProbe(batch.memory(), batch.offset(slot), batch.length(slot)) ? now.sharedPort(source) : source;
+}
+
+UdpSocket socket() { return socket; }
+
+/// Runs a stream until its connection ends or the thread is interrupted. It takes over the
     /// routes of an earlier one.
     ///
     /// @param admit is asked for each received datagram; a refusal drops its whole run
@@ -85,7 +107,7 @@ final class LoopbackPort implements Closeable {
             table = new Table(targets);
         }
         try {
-            Delivery.run(stream, socket, tunnel, relay, admit);
+            Delivery.run(stream, this, tunnel, relay, admit);
         } finally {
             synchronized (targets) {
                 targets.values().removeIf(it -> it.stream == stream);
@@ -112,7 +134,7 @@ final class LoopbackPort implements Closeable {
         Table now = table;
         long nowNanos = System.nanoTime();
         for (int slot = 0; slot < count; slot++) {
-            long key = Route.key(batch.localLow(slot), batch.sourcePort(slot));
+            long key = Route.key(batch.localLow(slot), routePort(batch, slot));
             int found = Arrays.binarySearch(now.keys, key);
             if (found >= 0) {
                 Target target = now.targets[found];

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import warren.linux.udp.SendBatch;
 
 /// Copies the [Datagrams] of consecutive messages to one buffer, and groups them into runs for UDP
-/// segmentation offload. Only transport messages form runs, because the ruleset would divert a
+/// segmentation offload. Only transport messages form runs, because [Delivery] would divert a
 /// whole run that starts with a probe. Not thread-safe.
 final class RunReader {
     /// Receives a run of datagrams for one channel. All have `size` bytes, but the last may be

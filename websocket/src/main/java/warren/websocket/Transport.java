@@ -22,7 +22,8 @@ final class Transport implements Closeable {
     }
 
     static Transport start(Settings settings, LoopbackPort port) throws IOException {
-        Listener listener =
+        port.update(settings);
+Listener listener =
                 settings.server() == null
                         ? null
                         : Listener.start(settings, new Clients(port, Clients.MAX));
@@ -39,7 +40,7 @@ final class Transport implements Closeable {
         if (listener != null && !next.equals(settings)) {
             listener.update(next);
         }
-        settings = next;
+        settings = next; port.update(next);
         updateClients();
         return true;
     }

@@ -23,6 +23,7 @@ import org.java_websocket.handshake.HandshakeImpl1Client;
 import org.java_websocket.handshake.Handshakedata;
 import org.jspecify.annotations.Nullable;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException.Kind;
 
 /// Binary messages over blocking streams, which the caller closes. Java-WebSocket handles the
 /// handshake, control frames and fragments; see [Frame]. One thread receives; any may send.
@@ -83,17 +84,19 @@ final class WebSocketConnection {
         byte[] response = HttpHead.read(in);
         int status = HttpHead.status(response);
         if (status != 101) {
-            throw new ProtocolException(
-                    "HTTP status " + status + " instead of a WebSocket upgrade");
+            throw new DialException(Kind.ofStatus(status), "HTTP status " + status + " instead of a WebSocket upgrade");
         }
         connection.open(response);
         return connection;
     }
 
-    /// Runs the server's side of the opening handshake. Other requests get status 404.
+    /// Runs the server's side of the opening handshake. For other requests, see [PlainRequests].
     static WebSocketConnection accept(InputStream in, OutputStream out) throws IOException {
-        WebSocketConnection connection = new WebSocketConnection(in, out, true);
-        connection.open(HttpHead.read(in));
+        byte[] head = HttpHead.read(in);
+byte[] response = PlainRequests.response(head);
+if (response != null) { out.write(response); throw new ProtocolException("not a WebSocket request"); }
+WebSocketConnection connection = new WebSocketConnection(in, out, true);
+        connection.open(head);
         return connection;
     }
 

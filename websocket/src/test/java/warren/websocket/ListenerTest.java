@@ -40,10 +40,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException.Kind;
 
 /// A real listener on loopback, with sockets in place of the tunnel, the relay and the agent.
 @Timeout(60)
@@ -80,7 +82,9 @@ final class ListenerTest {
         return true;
     }
 
-    private Settings settings(boolean plain) {
+    private Settings settings(boolean plain) { return settings(plain, ProbePorts.NONE); }
+
+private Settings settings(boolean plain, ProbePorts probes) {
         var server =
                 new Settings.Server(
                         Endpoint.of(IpAddress.of(LOCALHOST), url.port()),
@@ -89,7 +93,7 @@ final class ListenerTest {
                         PEM);
         return new Settings(
                 tunnel.getLocalPort(),
-                relay.getLocalPort(),
+                relay.getLocalPort(), probes,
                 server,
                 Map.of(),
                 ProxySettings.NONE,
@@ -192,7 +196,7 @@ final class ListenerTest {
             var settings =
                     new Settings(
                             own.getLocalPort(),
-                            0,
+                            0, ProbePorts.NONE,
                             null,
                             Map.of(5L, List.of(url)),
                             ProxySettings.NONE,
@@ -502,4 +506,43 @@ final class ListenerTest {
         tunnel.send(reply);
         assertEquals("\0\1a", datagrams(member));
     }
+
+@ParameterizedTest @ValueSource(ints = {Datagrams.TUNNEL, Datagrams.RELAY})
+void exchangesProbesWithTheCurrentAgentWithoutNftables(int channel) throws IOException {
+WebSocketConnection client = client(1);
+boolean relayed = channel == Datagrams.RELAY;
+for (int agents = 0; agents < 2; agents++) {
+try (DatagramSocket probes = new DatagramSocket(0, LOCALHOST); DatagramSocket relayProbes = new DatagramSocket(0, LOCALHOST); DatagramSocket other = new DatagramSocket(0, LOCALHOST)) {
+int magic = ISO_8859_1.encode("ping").getInt();
+port.update(settings(false, new ProbePorts(probes.getLocalPort(), relayProbes.getLocalPort(), magic)));
+DatagramSocket own = relayed ? relayProbes : probes;
+send(client, channel, "ping1");
+DatagramPacket probe = receive(own, "ping1");
+send(client, channel, "pin");
+DatagramPacket data = receive(relayed ? relay : tunnel, "pin");
+
+own.send(data); // ignored: not a probe
+other.send(probe); // ignored: not from the agent
+probe.setData("ping2".getBytes(ISO_8859_1));
+own.send(probe);
+assertEquals((relayed ? "\200" : "\0") + "\5ping2", datagrams(client));
+} } }
+
+@ParameterizedTest @CsvSource({"GET /, Host: a, 200", "HEAD /health, Host: a, 200", "GET /, Upgrade: h2c, 200", "POST /, Host: a, 404", "GET /, sec-websocket-key: a, 426"})
+void answersRequestsWithoutAnUpgrade(String request, String header, int status) throws IOException {
+listener.update(settings(true));
+Socket socket = raw(request + " HTTP/1.1\r\n" + header + "\r\n\r\n");
+assertEquals(status, HttpHead.status(socket.getInputStream().readAllBytes()));
+}
+
+@Test void classifiesFailedConnections() throws IOException {
+WebSocketUrl untrusted = url.withFingerprint(null);
+assertEquals(Kind.CERTIFICATE, assertThrows(DialException.class, () -> dial(untrusted, List.of())).kind());
+try (Socket bound = new Socket()) {
+bound.bind(new InetSocketAddress(LOCALHOST, 0));
+WebSocketUrl closed = WebSocketUrl.of("127.0.0.1", bound.getLocalPort());
+assertEquals(Kind.REFUSED, assertThrows(DialException.class, () -> dial(closed, List.of())).kind());
+Dialer proxied = new Dialer(new ProxySettings(closed.hostAndPort(), ""));
+assertEquals(Kind.PROXY_UNREACHABLE, assertThrows(DialException.class, () -> proxied.dial(url)).kind());
+} }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException.Kind;
 
 final class ProxyTest {
     private static final WebSocketUrl URL = WebSocketUrl.parse("wss://a.example");
@@ -98,4 +100,21 @@ final class ProxyTest {
                                         .connect(in, OutputStream.nullOutputStream(), URL));
         assertTrue(e.getMessage().contains(words), e.getMessage());
     }
+
+private static InputStream response(int status, String header) { return new ByteArrayInputStream(("HTTP/1.1 " + status + " x\r\n" + header + "\r\n\r\n").getBytes(ISO_8859_1)); }
+
+@ParameterizedTest @CsvSource({"NTLM, PROXY_SCHEME", "'Negotiate, BASIC realm=x', PROXY_CREDENTIALS"})
+void blamesThePasswordOnlyIfBasicIsOffered(String offered, Kind kind) {
+InputStream in = response(407, "Proxy-Authenticate: " + offered);
+HttpProxy proxy = HttpProxy.parse("u:p@h:1");
+var out = OutputStream.nullOutputStream();
+assertEquals(kind, assertThrows(DialException.class, () -> proxy.connect(in, out, URL)).kind());
+}
+
+@ParameterizedTest @CsvSource({"200, NO_UPGRADE", "301, REDIRECT", "403, FORBIDDEN", "404, NOT_FOUND", "426, NO_UPGRADE", "502, BAD_GATEWAY"})
+void classifiesAReverseProxysResponse(int status, Kind kind) {
+InputStream in = response(status, "Server: x");
+var out = OutputStream.nullOutputStream();
+assertEquals(kind, assertThrows(DialException.class, () -> WebSocketConnection.connect(in, out, URL)).kind());
+}
 }

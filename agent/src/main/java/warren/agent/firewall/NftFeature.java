@@ -27,7 +27,7 @@ public enum NftFeature {
             "chain wr_nat { type nat hook postrouting priority 100; masquerade; }"),
     PORT_REWRITING(
             "nftables payload rewriting (as in an unprivileged container)",
-            "NAT traversal, path MTU discovery and VXLAN do not work",
+            "NAT traversal, relaying over UDP, path MTU discovery and VXLAN do not work",
             "chain wr_rewrite { udp dport set 1; }"),
     FIB(
             "CONFIG_NFT_FIB_INET",

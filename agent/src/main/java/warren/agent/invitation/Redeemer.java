@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
@@ -67,12 +68,12 @@ public final class Redeemer {
 
     /// Tries the issuer at each address.
     ///
-    /// @param hint further advice if none answers
+    /// @param hint further advice if none answers, given the failures
     /// @param objection consulted before the invitation is used
     public Redeemed redeem(
-            List<JoinAddress> addresses, String hint, JoinInitiator.Objection objection)
+            List<JoinAddress> addresses, Function<List<IOException>, String> hint, JoinInitiator.Objection objection)
             throws RefusedException {
-        List<String> failures = new ArrayList<>();
+        List<String> failures = new ArrayList<>(); List<IOException> causes = new ArrayList<>();
         for (JoinAddress seed : addresses) {
             for (JoinAddress.Target target : resolve(seed, failures)) {
                 try (JoinConnection connection = target.dialer().dial(host)) {
@@ -80,14 +81,14 @@ public final class Redeemer {
                 } catch (RefusedException e) {
                     throw e;
                 } catch (IOException e) {
-                    failures.add(seed + " (" + e.getMessage() + ")");
+                    causes.add(e); failures.add(seed + " (" + e.getMessage() + ")");
                 }
             }
         }
         throw refused(
                 "the invitation's issuer did not answer: " + String.join(", ", failures),
                 "start its agent and open that TCP port, or run `warren invite` on a member that this host can reach; "
-                        + hint,
+                        + hint.apply(causes),
                 true);
     }
 

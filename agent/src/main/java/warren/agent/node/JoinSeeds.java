@@ -94,10 +94,11 @@ record JoinSeeds(List<JoinAddress> addresses) {
     }
 
     /// @param kind `token` or `invitation`
-    String hint(String kind) {
+    /// @param failures why the addresses did not answer
+String hint(String kind, List<? extends Throwable> failures) {
         for (JoinAddress each : addresses) {
             if (each instanceof JoinAddress.WebSocket) {
-                return natHint(kind) + EntryDialing.REMEDY;
+                return natHint(kind) + EntryDialing.remedy(failures);
             }
         }
         return natHint(kind)

@@ -32,6 +32,7 @@ import warren.agent.diagnostics.TrustMismatches;
 import warren.agent.diagnostics.VersionReport;
 import warren.agent.engine.DockerEngine;
 import warren.agent.engine.NamedNetworks;
+import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
@@ -167,7 +168,7 @@ final class NodeComponents {
         KeyNotices notices =
                 new KeyNotices(node.identity(), host.random(), gossip::learn, this::wake);
         rejoiner = new Rejoiner(host, node, gossip, this::welcome);
-        webSockets = new WebSocketService(host, config, files.directory(), gossip, rejoiner);
+        webSockets = new WebSocketService(host, config, files.directory(), gossip, rejoiner, this::ports);
         Path relay = config.runDirectory().resolve("relay");
         paths =
                 new PathLoop(
@@ -202,7 +203,7 @@ final class NodeComponents {
                         vxlan,
                         fastPath,
                         host.tunnel(),
-                        () -> paths.ports(port),
+                        this::ports,
                         config.served(),
                         services.devicePort(),
                         names::devicePort,
@@ -306,6 +307,7 @@ final class NodeComponents {
                                 reconciler::observeDevices,
                                 services.devicePort()),
                         access::inForce,
+EntryDialing.proxies(config),
                         socket,
                         port);
         metrics =
@@ -414,7 +416,9 @@ final class NodeComponents {
         reconciler.kernelChanged(event);
     }
 
-    private void wake() {
+    private NftRuleset.Ports ports() { return paths.ports(config.tunnelPort()); }
+
+private void wake() {
         reconciler.wake();
     }
 

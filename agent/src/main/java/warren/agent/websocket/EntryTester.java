@@ -4,7 +4,7 @@ package warren.agent.websocket;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.member.JoinAddress;
 import warren.agent.member.Rejoiner;
-import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
@@ -71,7 +70,7 @@ final class EntryTester {
     }
 
     private @Nullable WebSocketUrl firstWorking(NodeRecord member, List<WebSocketUrl> urls) {
-        List<String> reasons = new ArrayList<>();
+        Map<WebSocketUrl, IOException> reasons = new LinkedHashMap<>();
         for (WebSocketUrl url : urls) {
             try {
                 host.dial(url, proxies).close();
@@ -81,18 +80,12 @@ final class EntryTester {
                 failures.remove(member.id());
                 return null;
             } catch (IOException e) {
-                reasons.add(url.location() + " (" + e.getMessage() + ")");
+                reasons.put(url, e);
             }
         }
         failures.put(
                 member.id(),
-                ProblemCode.WEBSOCKET_UNREACHABLE.of(
-                        "cannot connect to the entry point "
-                                + member.name()
-                                + " at "
-                                + String.join(", ", reasons),
-                        EntryDialing.REMEDY
-                                + "; if the URL has changed, repeat `warren join -` with its invitation"));
+                EntryDialing.unreachable(member.name(), reasons));
         return null;
     }
 

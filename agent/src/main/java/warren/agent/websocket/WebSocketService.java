@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.firewall.NftRuleset;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
@@ -24,9 +26,11 @@ import warren.agent.store.StateDirectory;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.probe.Probe;
 import warren.control.Finding;
 import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
+import warren.websocket.ProbePorts;
 import warren.websocket.ProxySettings;
 import warren.websocket.Settings;
 
@@ -50,6 +54,7 @@ public final class WebSocketService implements WebSockets {
     private final OwnEntryPoint own;
     private final EntryUrls urls;
     private final EntryTester tester;
+private final Supplier<NftRuleset.Ports> ports;
 
     /// What the file holds; null if there is none.
     private @Nullable Settings saved;
@@ -63,11 +68,11 @@ public final class WebSocketService implements WebSockets {
             AgentConfig config,
             StateDirectory state,
             GossipLoop gossip,
-            Rejoiner rejoiner)
+            Rejoiner rejoiner, Supplier<NftRuleset.Ports> ports)
             throws IOException {
         this.host = host;
         this.config = config;
-        this.gossip = gossip;
+        this.gossip = gossip; this.ports = ports;
         this.proxies = EntryDialing.proxies(config);
         this.own = new OwnEntryPoint(config, state, gossip);
         this.urls = new EntryUrls(state);
@@ -147,9 +152,10 @@ public final class WebSocketService implements WebSockets {
                 saved != null
                         ? saved.secret()
                         : new UUID(host.random().nextLong(), host.random().nextLong());
-        Settings next =
+        NftRuleset.Ports open = ports.get(); var probes = new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
+Settings next =
                 new Settings(
-                        config.tunnelPort(), RelayOptions.PORT, server, entries, proxies, secret);
+                        config.tunnelPort(), RelayOptions.PORT, probes, server, entries, proxies, secret);
         if (!next.equals(saved) || !Files.exists(directory(config).resolve(Settings.FILE))) {
             next.save(directory(config));
             saved = next;

@@ -45,11 +45,11 @@ class JoinSeedsTest {
     void theHintNamesTheMissingSetting() throws RefusedException {
         assertTrue(
                 JoinSeeds.of(null, LISTED, null, ProxySettings.NONE)
-                        .hint("token")
+                        .hint("token", List.of())
                         .contains("`websocket = 443`"));
         assertTrue(
                 JoinSeeds.of(null, LISTED, URL, ProxySettings.NONE)
-                        .hint("invitation")
+                        .hint("invitation", List.of())
                         .contains("`proxy`"));
     }
 }
