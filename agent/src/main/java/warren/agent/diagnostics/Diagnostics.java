@@ -30,6 +30,7 @@ import warren.control.PingReport;
 import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
+import warren.websocket.ProxySettings;
 
 /// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
 /// Changes nothing. Thread-safe; methods block for some seconds.
@@ -61,7 +62,7 @@ public final class Diagnostics {
             Rejoiner rejoiner,
             Supplier<FastPathStatus> fastPath,
             DeviceChecks devices,
-            Supplier<Admissions> admissions,
+            Supplier<Admissions> admissions, ProxySettings proxies,
             AgentSocket socket,
             int tunnelPort) {
         var transport = new DiagnosticTransport(host, socket, this::handle);
@@ -87,7 +88,8 @@ public final class Diagnostics {
         this.handler =
                 new DiagnosticHandler(
                         host, map, checks, client, explainer, ping, matrix, rules, ruleList);
-        this.doctor = new Doctor(host, map, filter, names, client, health, fastPath, devices);
+        var entryPoint = new EntryPointCheck(host, client, proxies);
+this.doctor = new Doctor(host, map, filter, names, client, health, fastPath, devices, entryPoint);
     }
 
     public Health health() {

@@ -32,6 +32,7 @@ import warren.control.PathSide;
 import warren.control.PeerCount;
 import warren.control.Step;
 import warren.net.IpAddress;
+import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
 
 /// Reports every health check, and adds the tests that are too expensive for `status`. Changes
@@ -44,7 +45,7 @@ record Doctor(
         DiagnosticClient client,
         Health health,
         Supplier<FastPathStatus> fastPath,
-        DeviceChecks devices) {
+        DeviceChecks devices, EntryPointCheck entryPoint) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
@@ -75,12 +76,10 @@ record Doctor(
         }
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
-            boolean reachable = map.get().paths().nat() == null && entryPoints(map.get()).isEmpty();
-            String target = reachable ? DiagnosticHandler.NO_NAT : null;
-            for (Step step : request(sampled, Ask.KNOCK, target, Step.class)) {
-                report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
-            }
-        }
+            testJoinPort(report, map.get());
+WebSocketUrl url = map.get().own().entryPoint();
+if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) { report.add(entryPoint.run(url)); }
+}
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
             long ahead = side.clockMillis() - host.instant().toEpochMilli();
             Finding skew = Diagnosis.skew(side.node(), ahead);
@@ -103,7 +102,20 @@ record Doctor(
         }
     }
 
-    /// Asks other members about this node.
+    /// Members in restricted networks are asked only if there are no others.
+private void testJoinPort(DoctorReport report, NetworkMap now) {
+List<Member> connected = client.connected();
+List<Member> preferred = connected.stream().filter(it -> !JoinPortCheck.isRestricted(now, it)).toList();
+List<Member> candidates = preferred.isEmpty() ? connected : preferred;
+List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
+boolean restricted = JoinPortCheck.isRestricted(now);
+List<Step> attempts = request(asked, Ask.KNOCK, restricted ? null : DiagnosticHandler.NO_NAT, Step.class);
+for (Step step : JoinPortCheck.interpret(now.own().name(), attempts, restricted || preferred.isEmpty())) {
+report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
+}
+}
+
+/// Asks other members about this node.
     private <T extends Record & Message> List<T> request(
             List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
         MemberQuestion request = MemberQuestion.about(ask, map.get().own().id().toString(), target);

@@ -52,7 +52,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
-                .or(this::fromTests);
+                .or(() -> EntryPointCause.find(peer, local)).or(this::fromTests);
     }
 
     private Optional<Finding> fromTests() {
@@ -114,7 +114,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private Optional<Finding> route() {
-        return peer.isConnected()
+        return peer.isConnected() || EntryPointCause.isRouteUnneeded(peer, local)
                 ? Optional.empty()
                 : Optional.ofNullable(peer.route()).map(this::preferLocal);
     }

@@ -106,7 +106,7 @@ record PeerTester(
                 probe = paths.test(peer.id());
                 Snapshot snapshot = kernel.snapshot();
                 route = route(kernel, snapshot, peer);
-                detour = detour(kernel, snapshot, peer);
+                detour = detour(kernel, snapshot, peer); if (EntryPointCause.needsEntryPoint(peer, answering(), map.get(), new HostNetwork(snapshot))) { facts.add(Fact.NEEDS_ENTRY_POINT); }
                 for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
                     if (!shared.isAnothers(at)) {
                         running.add(client.async(() -> facts.addAll(connect(at))));
@@ -158,7 +158,12 @@ record PeerTester(
                 side == null ? forwarded.value() : side);
     }
 
-    /// Starts a test that adds `fact` if it passes.
+    private List<Member> answering() {
+Set<NodeId> silent = gossip.status().unanswered().keySet();
+return client.connected().stream().filter(it -> !silent.contains(it.id())).toList();
+}
+
+/// Starts a test that adds `fact` if it passes.
     private AsyncResult<Boolean> check(Set<Fact> facts, Fact fact, BooleanSupplier test) {
         return client.async(() -> test.getAsBoolean() && facts.add(fact));
     }

@@ -28,6 +28,7 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
+import warren.control.Step;
 import warren.net.WebSocketUrl;
 import warren.websocket.SelfSigned;
 import warren.websocket.ServerCertificate;
@@ -128,7 +129,8 @@ class EntryPointTest {
         agents.pass(Duration.ofSeconds(40));
         String with = member.daemon().status().problems().toString();
         assertTrue(with.contains("cannot connect to the entry point entry at wss://"), with);
-        assertFalse(with.contains("set `websocket = 443`"), with);
+        assertEquals(1, member.daemon().status().problems().size(), with);
+assertFalse(with.contains("set `websocket = 443`"), with);
         assertFalse(Files.exists(runtime(member)));
     }
 
@@ -205,4 +207,10 @@ class EntryPointTest {
                 assertThrows(RefusedException.class, () -> member.daemon().join(invalid));
         assertTrue(refused.getMessage().contains("invalid --via"), refused.getMessage());
     }
+
+@ParameterizedTest @CsvSource({"'', GOOD", "websocket-url = wss://a.example, UNKNOWN"})
+void doctorDialsTheNodesOwnUrl(String setting, Step.State state) throws IOException {
+configure("websocket = 443\n" + setting);
+assertEquals(List.of(state), entry.daemon().node().doctor().steps().stream().filter(it -> it.about().equals("entry point")).map(Step::state).toList());
+}
 }
