@@ -33,8 +33,7 @@ final class PeersText {
                         "CAPABILITIES",
                         "BLOCKS");
         for (PeerStatus peer : peers) {
-            // Over WebSocket, the tunnel's endpoint is on loopback and would mislead.
-            String endpoint = peer.path().startsWith("websocket") ? null : peer.endpoint();
+            String endpoint = shownEndpoint(peer.path(), peer.endpoint());
             table.add(
                     peer.name(),
                     peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),
@@ -58,4 +57,7 @@ final class PeersText {
     static String version(@Nullable String version) {
         return version == null ? "unknown" : version;
     }
+
+/// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead.
+static @Nullable String shownEndpoint(String path, @Nullable String endpoint) { return path.startsWith("websocket") ? null : endpoint; }
 }

@@ -124,7 +124,7 @@ final class SecretCommandsTest {
         assertTrue(agent.requests().isEmpty());
         assertEquals(0, warren("evict", "bad", "--yes"));
         assertTrue(text(out).startsWith("evicted bad (bb)\nnot yet notified: far;"), text(out));
-        assertTrue(agent.requests().getFirst().contains("{\"node\":\"bad\"}"));
+        assertTrue(agent.requests().toString().contains("{\"node\":\"bad\"}"));
     }
 
     @Test

@@ -5,7 +5,7 @@
  * @typedef {{code: string, cause: string, remedy: string, command?: ?string, node?: ?string}} Finding
  * @typedef {{id: string, name: string, version: ?string, blocks: string[]}} Identity
  * @typedef {Identity & {endpoints: string[]}} LocalNode
- * @typedef {Identity & {state: string, endpoint: ?string, problems: string[]}} Member
+ * @typedef {Identity & {state: string, path?: string, endpoint: ?string, problems: string[]}} Member
  * @typedef {{node: ?LocalNode, findings: Finding[], problems: string[]}} Status
  * @typedef {{name: string, node: string, nodeId: string, network: string, address: string, state: string}} Container
  * @typedef {{name: string, address: string, network: string, lastHandshakeSeconds: ?number, expires: ?string}} Device

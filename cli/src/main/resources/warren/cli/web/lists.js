@@ -25,6 +25,14 @@ function renderTable(pager, headings, rows) {
 }
 
 /**
+ * Over WebSocket, the tunnel's endpoint is on loopback and would mislead.
+ * @param {Member} node
+ */
+function endpointText(node) {
+  return (node.state !== 'dead' && !node.path?.startsWith('websocket') && node.endpoint) || '–';
+}
+
+/**
  * @param {Member[]} nodes
  * @param {Pager} pager
  * @param {Identity} local
@@ -32,7 +40,7 @@ function renderTable(pager, headings, rows) {
 export function renderNodes(nodes, pager, local) {
   renderTable(pager, ['Name', 'State', 'Endpoint', 'Address blocks', 'Version'], pager.slice(nodes).map((node) => [
     element('button', pathAttributes(local, node), node.name),
-    badge(node.state), (node.state !== 'dead' && node.endpoint) || '–', node.blocks.join(' ') || '–', node.version ?? 'unknown',
+    badge(node.state), endpointText(node), node.blocks.join(' ') || '–', node.version ?? 'unknown',
   ]));
 }
 
