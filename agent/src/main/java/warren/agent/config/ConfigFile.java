@@ -74,6 +74,11 @@ final class ConfigFile {
                                 + ")");
             }
         }
+        if (config.services().forcesWebSocket() && config.services().webSocket() != null) {
+            problems.add(
+                    "`transport = websocket` conflicts with `websocket`"
+                            + " (an entry point needs UDP; remove either setting)");
+        }
         if (!problems.isEmpty()) {
             throw new IOException(file + ": invalid settings: " + String.join(", ", problems));
         }

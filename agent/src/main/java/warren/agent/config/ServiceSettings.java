@@ -32,6 +32,7 @@ public final class ServiceSettings {
     private static final String METRICS = "metrics";
     private static final String METRICS_PER_PEER = "metrics-per-peer";
     private static final String PROXY = "proxy";
+    private static final String TRANSPORT = "transport";
     private static final String WEBSOCKET = "websocket";
     private static final String WEBSOCKET_CERTIFICATE = "websocket-certificate";
     private static final String WEBSOCKET_KEY = "websocket-key";
@@ -43,6 +44,7 @@ public final class ServiceSettings {
                     Map.ofEntries(
                             Map.entry(METRICS, OFF),
                             Map.entry(WEBSOCKET, OFF),
+                            Map.entry(TRANSPORT, "auto"),
                             Map.entry(METRICS_PER_PEER, true),
                             Map.entry(ALLOW_OVERLAP, false),
                             Map.entry(DEVICE_PORT, 51823),
@@ -99,6 +101,11 @@ public final class ServiceSettings {
         return Objects.equals(values.get(METRICS_PER_PEER), true);
     }
 
+    /// Whether this node reaches other nodes only through entry points.
+    public boolean forcesWebSocket() {
+        return Objects.equals(values.get(TRANSPORT), WEBSOCKET);
+    }
+
     /// Where to accept WebSocket connections; null unless this node is an entry point.
     public @Nullable Endpoint webSocket() {
         return values.get(WEBSOCKET) instanceof Endpoint address ? address : null;
@@ -147,6 +154,7 @@ public final class ServiceSettings {
             case METRICS -> word.equals(OFF) ? OFF : parseEndpoint(word);
             case KEY_ROTATION, SECRET_ROTATION -> word.equals(OFF) ? OFF : parseInterval(word);
             case PROXY -> word.equals(OFF) ? "" : parseProxy(value);
+            case TRANSPORT -> parseTransport(word);
             case WEBSOCKET -> word.equals(OFF) ? OFF : parseListener(word);
             case WEBSOCKET_CERTIFICATE, WEBSOCKET_KEY -> parseFile(value);
             case WEBSOCKET_URL -> WebSocketUrl.parse(value);
@@ -166,6 +174,13 @@ public final class ServiceSettings {
         return switch (value) {
             case "auto", "on", "off" -> Enum.valueOf(type, value.toUpperCase(Locale.ROOT));
             default -> throw new IllegalArgumentException("expected auto, on or off");
+        };
+    }
+
+    private static String parseTransport(String value) {
+        return switch (value) {
+            case "auto", WEBSOCKET -> value;
+            default -> throw new IllegalArgumentException("expected auto or websocket");
         };
     }
 

@@ -22,6 +22,7 @@ final class SettingNames {
                     "websocket-certificate",
                     "websocket-key",
                     "proxy",
+                    "transport",
                     "serve",
                     "fast-path",
                     "allow-overlap",

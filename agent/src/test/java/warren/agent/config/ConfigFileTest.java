@@ -164,4 +164,15 @@ final class ConfigFileTest {
     private String pick(String... choices) {
         return choices[random.nextInt(choices.length)];
     }
+
+    @Test
+    void forcesWebSocketExceptOnAnEntryPoint() throws IOException {
+        assertEquals(ServiceSettings.DEFAULTS, services("transport = auto"));
+        assertTrue(services("transport = WebSocket").forcesWebSocket());
+        assertRefused("transport = websocket\nwebsocket = 443", "an entry point needs UDP");
+    }
+
+    private static ServiceSettings services(String... lines) throws IOException {
+        return ConfigFile.parse("f", List.of(lines)).services();
+    }
 }

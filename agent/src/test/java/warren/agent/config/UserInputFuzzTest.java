@@ -21,7 +21,7 @@ final class UserInputFuzzTest {
             var _ = ConfigFile.parse("f", text.lines().toList());
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
-            assertTrue(message.startsWith("f: invalid settings: line ") && message.length() < 8192);
+            assertTrue(message.startsWith("f: invalid settings: ") && message.length() < 8192);
             assertFalse(message.chars().anyMatch(Character::isISOControl));
         }
     }
