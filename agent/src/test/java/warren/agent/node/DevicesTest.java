@@ -315,12 +315,12 @@ finally { gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false); }
 
 @Test
     void warrensOwnPortsAreRefused() throws IOException {
-        gateway.configure("device-port = 51822\n");
+        gateway.configure("port = 51823\n");
 
         assertTrue(
                 assertThrows(RefusedException.class, () -> api().add(named("laptop")))
                         .getMessage()
-                        .contains("UDP 51822 is in use"));
+                        .contains("UDP 51823 is in use"));
     }
 
     @Test
