@@ -86,7 +86,7 @@ final class Arguments {
         }
         throw new UsageException(
                 option.name()
-                        + " must be a whole number and one unit, from 1s to "
+                        + " must be a duration from 1s to "
                         + max.toDays()
                         + "d, such as 15m or 2h");
     }

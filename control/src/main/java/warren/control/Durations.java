@@ -3,36 +3,54 @@ package warren.control;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Parses durations in settings and options.
 public final class Durations {
     /// The longest duration. Adding it to a time in nanoseconds does not overflow.
     public static final Duration MAX = Duration.ofDays(3650);
 
+    private static final String SYNTAX = "expected a duration such as 90s, 15m, 1h or 30d";
+    private static final Pattern TERM = Pattern.compile(" *([0-9]+) *([a-z]+) *");
+
     private Durations() {}
 
-    /// Parses a positive whole number followed by `s`, `m`, `h` or `d`, up to [#MAX].
+    /// Parses whole numbers with units in descending order, such as `1h30m` or `1 Day`. The total
+    /// must be positive and at most [#MAX].
     ///
     /// @throws IllegalArgumentException saying what was expected
     public static Duration parse(String text) {
-        if (!text.matches("[0-9]+[smhd]")) {
-            throw new IllegalArgumentException("expected a duration such as 90s, 15m, 1h or 30d");
-        }
-        int last = text.length() - 1;
-        Duration unit =
-                switch (text.charAt(last)) {
-                    case 's' -> Duration.ofSeconds(1);
-                    case 'm' -> Duration.ofMinutes(1);
-                    case 'h' -> Duration.ofHours(1);
-                    default -> Duration.ofDays(1);
-                };
-        BigInteger count = new BigInteger(text.substring(0, last));
-        if (count.signum() == 0) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        Matcher term = TERM.matcher(lower);
+        BigInteger seconds = BigInteger.ZERO;
+        long unit = Long.MAX_VALUE;
+        do {
+            if (!term.lookingAt() || unitSeconds(term.group(2)) >= unit) {
+                throw new IllegalArgumentException(SYNTAX);
+            }
+            unit = unitSeconds(term.group(2));
+            seconds = seconds.add(new BigInteger(term.group(1)).multiply(BigInteger.valueOf(unit)));
+            term.region(term.end(), lower.length());
+        } while (term.regionStart() < lower.length());
+        if (seconds.signum() == 0) {
             throw new IllegalArgumentException("expected a duration greater than zero");
         }
-        if (count.compareTo(BigInteger.valueOf(MAX.dividedBy(unit))) > 0) {
+        if (seconds.compareTo(BigInteger.valueOf(MAX.toSeconds())) > 0) {
             throw new IllegalArgumentException("expected at most " + MAX.toDays() + "d");
         }
-        return unit.multipliedBy(count.longValue());
+        return Duration.ofSeconds(seconds.longValue());
+    }
+
+    private static long unitSeconds(String unit) {
+        return switch (unit) {
+            case "s", "sec", "secs", "second", "seconds" -> 1;
+            case "m", "min", "mins", "minute", "minutes" -> 60;
+            case "h", "hr", "hrs", "hour", "hours" -> 3600;
+            case "d", "day", "days" -> 86_400;
+            case "w", "week", "weeks" -> 604_800;
+            default -> throw new IllegalArgumentException(SYNTAX);
+        };
     }
 }

@@ -229,7 +229,7 @@ public final class ServiceSettings {
     private static Duration parseInterval(String value) {
         Duration interval;
         try {
-            interval = Durations.parse(value.replaceFirst(" (?=[smhd]$)", ""));
+            interval = Durations.parse(value);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + ", or off", e);
         }
