@@ -153,7 +153,7 @@ public final class ServiceSettings {
             case DOCKER_SOCKET -> parseSocket(value);
             case METRICS -> word.equals(OFF) ? OFF : parseEndpoint(word);
             case KEY_ROTATION, SECRET_ROTATION -> word.equals(OFF) ? OFF : parseInterval(word);
-            case PROXY -> word.equals(OFF) ? "" : parseProxy(value);
+            case PROXY -> word.matches("off|none|direct|") ? "" : parseProxy(value);
             case TRANSPORT -> parseTransport(word);
             case WEBSOCKET -> word.equals(OFF) ? OFF : parseListener(word);
             case WEBSOCKET_CERTIFICATE, WEBSOCKET_KEY -> parseFile(value);
@@ -206,7 +206,10 @@ public final class ServiceSettings {
 
     private static Endpoint parseListener(String value) {
         try {
-            return parseEndpoint(value.matches("[0-9]+") ? "0.0.0.0:" + value : value);
+            return parseEndpoint(
+                    value.replaceFirst("/tcp$", "")
+                            .replaceFirst("^localhost:", "127.0.0.1:")
+                            .replaceFirst("^:?(?=[0-9]+$)", "0.0.0.0:"));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "expected a TCP port such as 443, an address such as 127.0.0.1:8080, or off",

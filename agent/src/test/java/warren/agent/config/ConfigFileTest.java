@@ -128,7 +128,9 @@ final class ConfigFileTest {
 
     @Test
     void everySettingSaysWhatItExpects() {
-        SettingNames.ALL.forEach(name -> assertRefused(name + " =", "(expected "));
+        SettingNames.ALL.stream()
+                .filter(name -> !name.equals("proxy"))
+                .forEach(name -> assertRefused(name + " =", "(expected "));
         assertRefused("port = 5183O", "(expected a number from 1 to 65535)");
         assertRefused("serve = 9 100", "(expected ports");
         assertRefused("warren1." + "A".repeat(60), "line 1: (token) (expected key = value)");
@@ -187,5 +189,14 @@ final class ConfigFileTest {
         assertEquals(51820, services("device-port = 51820", "port = 51830").devicePort());
         assertEquals(ServiceSettings.DEFAULTS, services("port = 51822"));
         assertEquals(ServiceSettings.DEFAULTS, services("port = 51823"));
+    }
+
+    @Test
+    void acceptsCommonSpellingsOfProxyAndListener() throws IOException {
+        assertEquals("", services("proxy = None").proxy());
+        assertEquals("", services("proxy =").proxy());
+        assertEquals(services("websocket = 443"), services("websocket = :443"));
+        assertEquals(services("websocket = 443"), services("websocket = 443/tcp"));
+        assertEquals(services("websocket = 127.0.0.1:80"), services("websocket = localhost:80"));
     }
 }
