@@ -4,14 +4,16 @@ package warren.lab;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 
-/// Queries Docker's resolver address from the calling thread's network namespace, without the cost
-/// of starting a program.
+/// Sends DNS queries from the calling thread's network namespace, without the cost of starting a
+/// program. The default server is Docker's resolver address.
 public final class DnsProbe {
     private static final InetSocketAddress RESOLVER = new InetSocketAddress("127.0.0.11", 53);
 
@@ -35,12 +37,7 @@ public final class DnsProbe {
     }
 
     public static Reply timedQuery(String name, Duration timeout) throws IOException {
-        ByteBuffer message = ByteBuffer.allocate(512);
-        message.putInt(0x0001_0100).putInt(0x0001_0000).putInt(0); // ID 1, RD, one question
-        for (String label : (name + ".").split("\\.", -1)) {
-            message.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
-        }
-        message.putInt(0x0001_0001); // type A, class IN
+        ByteBuffer message = question(name);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout((int) timeout.toMillis());
             long start = System.nanoTime();
@@ -50,6 +47,38 @@ public final class DnsProbe {
         } catch (SocketTimeoutException _) {
             return new Reply(Outcome.TIMEOUT, timeout.toNanos());
         }
+    }
+
+    /// Asks any server for a name that has one IPv4 address.
+    ///
+    /// @return empty if the response has no answer
+    /// @throws SocketTimeoutException if there is no response
+    public static Optional<String> address(InetSocketAddress server, String name, Duration timeout)
+            throws IOException {
+        ByteBuffer message = question(name);
+        DatagramPacket response = new DatagramPacket(message.array(), message.capacity());
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.setSoTimeout((int) timeout.toMillis());
+            socket.connect(server);
+            socket.send(new DatagramPacket(message.array(), message.position()));
+            socket.receive(response);
+        }
+        if (outcome(message) != Outcome.ANSWER) {
+            return Optional.empty();
+        }
+        byte[] address = new byte[4]; // Warren sends nothing after the answer
+        message.get(response.getLength() - address.length, address);
+        return Optional.of(InetAddress.getByAddress(address).getHostAddress());
+    }
+
+    private static ByteBuffer question(String name) {
+        ByteBuffer message = ByteBuffer.allocate(512);
+        message.putInt(0x0001_0100).putInt(0x0001_0000).putInt(0); // ID 1, RD, one question
+        for (String label : (name + ".").split("\\.", -1)) {
+            message.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+        }
+        message.putInt(0x0001_0001); // type A, class IN
+        return message;
     }
 
     private static Outcome outcome(ByteBuffer message) {

@@ -22,9 +22,12 @@ public final class Office implements AutoCloseable {
 
     /// @param number from 1 to 8
     public static Office on(Lan internet, int number) {
+        return on(internet, number, Nat.PORT_RESTRICTED);
+    }
+
+    public static Office on(Lan internet, int number, Nat nat) {
         Lan lan = new Lan(number);
-        return new Office(
-                number, lan, Nat.PORT_RESTRICTED.between(lan, internet, 10 + number), null);
+        return new Office(number, lan, nat.between(lan, internet, 10 + number), null);
     }
 
     /// The same with a [SlowLink] to the router.
@@ -47,6 +50,10 @@ public final class Office implements AutoCloseable {
     /// Programs on the router, such as a proxy, reach the internet whatever the firewall does.
     public Machine router() {
         return router;
+    }
+
+    public Lan lan() {
+        return lan;
     }
 
     public Machine machine(String name, int host) {

@@ -69,14 +69,22 @@ public record Running(Process nsenter, Path log) {
 
     /// Suspends the program while `work` runs.
     public void suspendDuring(Runnable work) {
-        String program = Long.toString(pid());
-        Command.run("kill", "-STOP", program).orFail();
+        suspend();
         try {
             work.run();
         } finally {
-            // nsenter suspends itself with its child.
-            Command.run("kill", "-CONT", program, Long.toString(nsenter.pid())).orFail();
+            resume();
         }
+    }
+
+    /// Suspends the program. Call [#resume] before closing its machine.
+    public void suspend() {
+        Command.run("kill", "-STOP", Long.toString(pid())).orFail();
+    }
+
+    public void resume() {
+        // nsenter suspends itself with its child.
+        Command.run("kill", "-CONT", Long.toString(pid()), Long.toString(nsenter.pid())).orFail();
     }
 
     /// Sends a signal such as `TERM` or `KILL` to the program itself, and waits for it to exit.
