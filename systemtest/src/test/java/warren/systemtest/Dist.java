@@ -8,7 +8,7 @@ import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
 /// The built distribution, which the nodes in these tests run.
-final class Dist {
+public final class Dist {
     private Dist() {}
 
     /// Creates a machine with Warren on the LAN.
@@ -16,7 +16,7 @@ final class Dist {
         return new WarrenNode(lan.machine(name, host), launcher());
     }
 
-    static String launcher() {
+    public static String launcher() {
         Path launcher =
                 Path.of(Objects.requireNonNull(System.getProperty("warren.dist")), "bin", "warren")
                         .toAbsolutePath()

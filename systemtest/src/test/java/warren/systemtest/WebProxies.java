@@ -8,8 +8,8 @@ import warren.lab.Machine;
 import warren.lab.Running;
 
 /// Debian's Squid and nginx.
-final class WebProxies {
-    static final String PASSWORD = "s3cret@:x";
+public final class WebProxies {
+    public static final String PASSWORD = "s3cret@:x";
 
     /// The certificate of an inspecting Squid's authority, or of nginx, on its machine.
     static final String CERTIFICATE = "/run/proxy/cert.pem";
@@ -37,7 +37,7 @@ final class WebProxies {
     private WebProxies() {}
 
     /// On port 3128, for the user `alice`.
-    static void authenticatingSquid(Machine machine) {
+    public static void authenticatingSquid(Machine machine) {
         squid(
                 machine,
                 """

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+import java.util.List;
+import warren.control.ControlClient;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.RefusedException;
+import warren.control.Status;
+import warren.control.WhyRequest;
+
+/// Asks the agents through their API sockets, as the commands do, which saves a JVM per question.
+record AgentReports(Testbed testbed) implements Reports {
+    @Override
+    public List<Finding> status(String node) {
+        Status status = testbed.node(node).ask(ControlClient::status);
+        if (!status.findings().isEmpty() || (status.problems().isEmpty() && status.state() == Status.State.JOINED)) {
+            return status.findings();
+        }
+        // Release 3e15212 has no problem codes.
+        return List.of(new Finding("no-code", status.state() + " " + status.problems(), "", null, null));
+    }
+
+    @Override
+    public Explanation doctor(String node) {
+        return testbed.node(node).ask(ControlClient::doctor);
+    }
+
+    @Override
+    public Explanation why(Flow flow) {
+        String port = flow.to().allow().isEmpty() ? "" : ":" + Application.PORT;
+        WhyRequest request = new WhyRequest(flow.from().name(), testbed.application(flow.to()).address() + port);
+        return testbed.node(flow.from().node()).ask(agent -> {
+            try {
+                return agent.why(request);
+            } catch (RefusedException e) {
+                return new Explanation(false, "refused: " + e.getMessage(), List.of());
+            }
+        });
+    }
+}

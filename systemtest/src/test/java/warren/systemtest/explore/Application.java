@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import warren.lab.DnsProbe;
+import warren.lab.LabException;
+import warren.linux.namespace.NetworkNamespace;
+
+/// The client and server in one container or device. Its sockets belong to this JVM, so traffic
+/// starts no process.
+final class Application implements AutoCloseable {
+    static final int PORT = 7000;
+
+    /// Every payload is filled with this byte, by which [Wiretap] recognises plaintext.
+    static final char FILLER = 'W';
+
+    private static final byte[] PAYLOAD = String.valueOf(FILLER).repeat(100_000).getBytes(StandardCharsets.US_ASCII);
+    private static final int DATAGRAM_SIZE = 300;
+    private static final int TIMEOUT_MILLIS = 4000;
+    private static final int LOOKUPS = 3;
+
+    private final String name;
+    private volatile String address;
+    private final InetSocketAddress resolver;
+    private final NetworkNamespace namespace;
+    private final ServerSocket listener;
+    private final DatagramSocket inbox;
+    private final DatagramSocket outbox;
+    private final Set<String> senders = ConcurrentHashMap.newKeySet();
+
+    Application(String name, Path netns, String address, String resolver) {
+        this.name = name;
+        this.address = address;
+        this.resolver = new InetSocketAddress(resolver, 53);
+        try {
+            namespace = NetworkNamespace.open(netns);
+            listener = namespace.run(() -> new ServerSocket(PORT));
+            inbox = namespace.run(() -> new DatagramSocket(PORT));
+            outbox = namespace.run(() -> new DatagramSocket(PORT + 1));
+        } catch (IOException e) {
+            throw new LabException("opening the sockets of " + name + ": " + e.getMessage(), e);
+        }
+        Thread.startVirtualThread(this::acceptConnections);
+        Thread.startVirtualThread(this::receiveDatagrams);
+    }
+
+    String address() {
+        return address;
+    }
+
+    void moveTo(String newAddress) { address = newAddress; }
+
+/// Whether the target's name resolves to its address. Repeats a lost query, as libc does.
+    boolean resolves(Application target) {
+        for (int i = 0; i < LOOKUPS; i++) {
+            try {
+                return namespace.run(() -> DnsProbe.address(resolver, target.name + ".warren.internal", Duration.ofMillis(1500))).equals(Optional.of(target.address));
+            } catch (IOException _) {
+                // no response
+            }
+        }
+        return false;
+    }
+
+    /// Whether the target confirms that 100 kB arrived intact.
+    boolean transfersTo(Application target) {
+        try (Socket socket = connect(target)) {
+            socket.getOutputStream().write(PAYLOAD);
+            return Arrays.equals(target.receipt(), socket.getInputStream().readNBytes(target.receipt().length));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    boolean connectsTo(Application target) {
+        try (Socket _ = connect(target)) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private Socket connect(Application target) throws IOException {
+        Socket socket = new Socket();
+        try {
+            return namespace.run(() -> {
+                // The JDK creates the descriptor on first use, which must be in the namespace.
+                socket.setSendBufferSize(2 * PAYLOAD.length); // a write has no timeout
+                socket.setSoLinger(true, 0); // nothing is retransmitted after a failure
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.connect(new InetSocketAddress(target.address, PORT), TIMEOUT_MILLIS);
+                return socket;
+            });
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /// Sends one datagram, which shows a leak even if no reply can come back.
+    void sendDatagram(Application target) {
+        byte[] data = Arrays.copyOf(PAYLOAD, DATAGRAM_SIZE);
+        byte[] header = (name + " " + target.name + " ").getBytes(StandardCharsets.US_ASCII);
+        System.arraycopy(header, 0, data, 0, header.length);
+        try {
+            outbox.send(new DatagramPacket(data, data.length, new InetSocketAddress(target.address, PORT)));
+        } catch (IOException _) {
+            // Without a route, nothing leaks.
+        }
+    }
+
+    /// The names of those whose datagrams have arrived since the last call.
+    List<String> takeSenders() {
+        List<String> names = List.copyOf(senders);
+        names.forEach(senders::remove);
+        return names;
+    }
+
+    private byte[] receipt() {
+        return (name + "\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private void acceptConnections() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                Thread.startVirtualThread(() -> serve(client));
+            }
+        } catch (IOException _) {
+            // closed
+        }
+    }
+
+    private void serve(Socket client) {
+        try (client) {
+            client.setSoLinger(true, 0);
+            client.setSoTimeout(TIMEOUT_MILLIS);
+            if (Arrays.equals(PAYLOAD, client.getInputStream().readNBytes(PAYLOAD.length))) {
+                client.getOutputStream().write(receipt());
+                client.getInputStream().read(); // until the client resets the connection
+            }
+        } catch (IOException _) {
+            // The client judges the transfer.
+        }
+    }
+
+    private void receiveDatagrams() {
+        DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_SIZE], DATAGRAM_SIZE);
+        try {
+            while (true) {
+                inbox.receive(packet);
+                String[] words = new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII).split(" ", 3);
+                if (words.length == 3 && words[1].equals(name)) { // not for the address's last user
+                    senders.add(words[0]);
+                }
+            }
+        } catch (IOException _) {
+            // closed
+        }
+    }
+
+    @Override
+    public void close() {
+        try (namespace; inbox; outbox) {
+            listener.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+/// How many seconds Warren has to react. `docs/explore.md` gives the reason for each exception.
+///
+/// @param slack seconds added to every limit, for an overloaded machine
+record Deadlines(World world, int slack) {
+    private static final int STANDARD = 30;
+    private static final int CONTAINER_SCAN = 60;
+    private static final int SESSION_LIFETIME = 180;
+    private static final int STATUS_CACHE = 30;
+
+    int traffic(Flow flow) {
+        int extra = 0;
+        if (flow.nodes().stream().anyMatch(world::isOlder) && missedRotation()) {
+            extra = SESSION_LIFETIME;
+        } else if (flow.ends().stream().anyMatch(this::awaitsScan)) {
+            extra = CONTAINER_SCAN;
+        }
+        return STANDARD + extra + slack;
+    }
+
+    /// The time until `status`, `why` and `doctor` must describe the present state.
+    int reports() {
+        int traffic = world.pairs().stream().mapToInt(this::traffic).max().orElse(STANDARD + slack);
+        return traffic + (world.recently(Step.Verb.NODE) ? 0 : STATUS_CACHE);
+    }
+
+    private boolean missedRotation() {
+        return world.recently(Step.Verb.ROTATE_SECRET) && (world.recently(Step.Verb.INJECT) || world.recently(Step.Verb.REBOOT));
+    }
+
+    private boolean awaitsScan(Workload container) {
+        return world.recent().stream().filter(step -> step.option("container", "").equals(container.name()))
+                .anyMatch(step -> step.fault().group == FaultKind.Group.MOMENTARY);
+    }
+}

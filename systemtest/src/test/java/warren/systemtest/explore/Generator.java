@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+/// Turns a seed into a scenario: a cluster, and then two episodes of faults and operations. Pure.
+/// It draws steps at random and keeps those that [Preconditions] permits.
+final class Generator {
+    private static final List<String> NODES = List.of("alder", "birch", "cedar", "hazel");
+    private static final int EPISODES = 2;
+    private static final int DRAWS = 100;
+
+    private final SplittableRandom random;
+    private World world = new World(Release.CURRENT, List.of());
+    private int names;
+
+    private Generator(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    /// For an earlier release, the same scenario without the steps that the release lacks.
+    static List<Step> scenario(long seed, Release tested) {
+        Generator generator = new Generator(seed);
+        generator.cluster();
+        for (int i = 0; i < EPISODES; i++) {
+            generator.episode();
+        }
+        List<Step> steps = generator.world.history();
+        return tested.equals(Release.CURRENT) ? steps : Preconditions.prune(tested, steps.stream().map(it -> adapt(it, tested)).toList());
+    }
+
+    private static Step adapt(Step step, Release tested) {
+        Step uniform = step.without("release");
+        return tested.hasExtensions() ? uniform : uniform.without("websocket").without("allow");
+    }
+
+    private void cluster() {
+        offer("node alder public" + sometimes(65, " websocket=443"));
+        boolean trustedLan = chance(25);
+        List<String> joining = NODES.subList(1, chance(35) ? 4 : 3);
+        String older = chance(25) ? pick(joining) : "";
+        for (String name : joining) {
+            boolean onLan = trustedLan && name.equals(joining.getFirst());
+            draw(() -> "node " + name + " " + (onLan || chance(15) ? "public" + sometimes(20, " websocket=443") : uplink())
+                    + (name.equals(older) ? " release=" + pick(Release.EARLIER) : ""));
+        }
+        for (Node node : world.nodes()) {
+            offer("attach " + node.name() + " " + fresh("app"));
+            if (trustedLan && chance(90)) {
+                offer("trust " + node.name());
+            }
+        }
+        features();
+        check();
+    }
+
+    private String uplink() {
+        return Labels.of(chance(15) ? Uplink.HTTPS_ONLY : pick(List.of(Uplink.values())));
+    }
+
+    private void features() {
+        boolean isolated = chance(30);
+        if (isolated) {
+            draw(() -> "attach " + node() + " " + fresh("app") + " network=red");
+            draw(() -> "attach " + node() + " " + fresh("app") + " network=" + pick("red", "red", "blue"));
+        }
+        if (chance(40)) {
+            draw(() -> "add-device " + node() + " " + fresh("laptop") + sometimes(isolated ? 30 : 0, " network=red"));
+        }
+        if (chance(30)) {
+            draw(() -> "attach " + node() + " " + fresh("db") + " allow=" + pick(world.workloads()).name());
+        }
+    }
+
+    private void episode() {
+        int faults = pick(List.of(0, 0, 1, 1, 1, 1, 2, 2));
+        for (int i = 0; i < faults; i++) {
+            draw(this::fault);
+        }
+        int operations = random.nextInt(2) + (faults == 0 ? 1 : 0);
+        for (int i = 0; i < operations; i++) {
+            draw(this::operation);
+        }
+        // Without this check, the repair comes while the nodes are still reacting.
+        if (!world.isFaultless() && chance(85)) {
+            check();
+        }
+        world.faults().forEach(fault -> offer("repair " + fault.node() + " " + fault.subject()));
+        world.nodes().stream().map(Node::name).filter(world::isEvicted).forEach(node -> offer("leave " + node));
+        check();
+    }
+
+    private void check() {
+        int watch = world.faults().isEmpty() ? 8 : pick(List.of(15, 25, 25, 60));
+        offer("check watch=" + watch + sometimes(50, " first=newer"));
+    }
+
+    private String fault() {
+        FaultKind kind = chance(25)
+                ? pick(List.of(FaultKind.DROP_UDP, FaultKind.DROP_WIREGUARD, FaultKind.DROP_LARGE, FaultKind.POWER_OFF))
+                : pick(List.of(FaultKind.values()));
+        if (kind.isInContainer()) {
+            Workload container = pick(world.workloads());
+            return "inject %s %s container=%s".formatted(container.node(), Labels.of(kind), container.name());
+        }
+        String line = "inject " + node() + " " + Labels.of(kind);
+        if (kind.group != FaultKind.Group.FILTER) {
+            return line;
+        }
+        return line + sometimes(35, " direction=" + pick("in", "out")) + switch (kind) {
+            case DROP_LARGE -> " above=" + pick("540", "1228", "1280", "1400") + sometimes(25, " peer=" + node());
+            case LIGHT_LOSS, HEAVY_LOSS -> "";
+            case DROP_UDP, DROP_WIREGUARD -> sometimes(25, " peer=" + node()) + sometimes(25, " at=host");
+            default -> sometimes(25, " at=host");
+        };
+    }
+
+    private String operation() {
+        Workload workload = pick(world.workloads());
+        return switch (random.nextInt(16)) {
+            case 0, 1 -> "rotate-key " + node();
+            case 2, 3 -> "rotate-secret " + node();
+            case 4, 5 -> "reboot " + node();
+            case 6 -> "restart " + node();
+            case 7 -> "upgrade " + node();
+            case 8 -> "attach " + node() + " " + fresh("app") + sometimes(30, " allow=" + workload.name());
+            case 9 -> world.workloads().size() <= world.nodes().size() ? "add-device " + node() + " " + fresh("laptop")
+                    : (workload.isDevice() ? "remove-device " : "detach ") + workload.node() + " " + workload.name();
+            case 10 -> pick("trust ", "distrust ") + node();
+            case 11, 12 -> "evict " + node() + " " + node();
+            default -> "set " + node() + " " + setting();
+        };
+    }
+
+    private String setting() {
+        return pick("port=" + pick("51820", "51830", "51830", "51823"),
+                "device-port=" + pick("51820", "51833", "443"),
+                "websocket=" + pick("443", "443", "off", "51821"),
+                "transport=" + pick("websocket", "websocket", "auto"),
+                "relay=" + pick("on", "off"), "fast-path=" + pick("on", "off"), "interface=" + pick("wg0", "wg7"));
+    }
+
+    private void draw(Supplier<String> candidate) {
+        for (int i = 0; i < DRAWS; i++) {
+            if (offer(candidate.get())) {
+                return;
+            }
+        }
+    }
+
+    private boolean offer(String line) {
+        Step step = Step.parse(line);
+        boolean permitted = new Preconditions(world).permit(step);
+        if (permitted) {
+            world = world.after(step);
+        }
+        return permitted;
+    }
+
+    private String node() {
+        return pick(world.nodes()).name();
+    }
+
+    private String fresh(String prefix) {
+        return prefix + ++names;
+    }
+
+    private boolean chance(int percent) {
+        return random.nextInt(100) < percent;
+    }
+
+    private String sometimes(int percent, String text) {
+        return chance(percent) ? text : "";
+    }
+
+    private String pick(String... choices) {
+        return pick(List.of(choices));
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class GeneratorTest {
+    private static final long SEED = Long.getLong("warren.seed", 1);
+
+    @Test
+    void scenariosAreRepeatableAndEndFullyConnected() {
+        for (long seed = SEED; seed < SEED + 50; seed++) {
+            List<Step> steps = Generator.scenario(seed, Release.CURRENT);
+            String message = "seed " + seed;
+            assertEquals(steps, Generator.scenario(seed, Release.CURRENT), message);
+            assertEquals(steps, Step.parseAll(Step.format(steps)), message);
+            World world = new World(Release.CURRENT, steps);
+            assertTrue(world.isFaultless(), message);
+            assertTrue(world.pairs().stream().allMatch(new Connectivity(world)::supports), message);
+        }
+    }
+
+    @Test
+    void everyKindOfStepOccurs() {
+        Set<String> missing = Stream.<Enum<?>[]>of(Step.Verb.values(), FaultKind.values(), Uplink.values()).flatMap(Stream::of).map(Labels::of).collect(Collectors.toSet());
+        missing.addAll(Release.EARLIER);
+        for (long seed = 0; seed < 2000 && !missing.isEmpty(); seed++) {
+            List.of(Step.format(Generator.scenario(seed, Release.CURRENT)).split("[\\s=]", -1)).forEach(missing::remove);
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void aTestedReleaseRunsOnAllNodesWithoutWhatItLacks() {
+        for (long seed = SEED; seed < SEED + 50; seed++) {
+            String text = Step.format(Generator.scenario(seed, new Release("110ed4d3")));
+            assertTrue(text.startsWith("node alder"), "seed " + seed);
+            assertFalse(text.matches("(?s).*(release|upgrade|websocket|device|allow).*"), "seed " + seed + "\n" + text);
+        }
+    }
+
+    @Test
+    void malformedStepsAreRefused() {
+        for (String line : List.of("fly alder", "reboot", "reboot a b", "reboot a;b", "check watch=x", "check at=host", "inject a drop-udp direction=up")) {
+            assertThrows(IllegalArgumentException.class, () -> Step.parse(line), line);
+        }
+    }
+
+    @Test
+    void damagedScenariosAreRefusedOrUnderstood() {
+        for (long seed = SEED; seed < SEED + 200; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            char[] text = Step.format(Generator.scenario(seed, Release.CURRENT)).toCharArray();
+            text[random.nextInt(text.length)] = text[random.nextInt(text.length)];
+            try {
+                List<Step> steps = Preconditions.prune(Release.CURRENT, Step.parseAll(new String(text)));
+                assertEquals(steps, Step.parseAll(Step.format(steps)), "seed " + seed);
+            } catch (IllegalArgumentException e) {
+                assertFalse(e.getMessage().isBlank(), "seed " + seed);
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import warren.control.Explanation;
+import warren.control.Finding;
+
+/// Judges one round of `status`, `why` and `doctor` against the model and the observed traffic.
+final class ReportJudge {
+    private final World world;
+    private final Reports reports;
+    private final Blame blame;
+    private final Connectivity paths;
+    private final Map<String, List<Finding>> status = new LinkedHashMap<>();
+    private final Set<Violation> violations = new LinkedHashSet<>();
+
+    private ReportJudge(World world, Reports reports) {
+        this.world = world;
+        this.reports = reports;
+        blame = new Blame(world);
+        paths = new Connectivity(world);
+    }
+
+    /// @param traffic the latest attempt of each pair whose result is steady
+    static List<Violation> judge(World world, Reports reports, List<Timeline.Attempt> traffic) {
+        ReportJudge judge = new ReportJudge(world, reports);
+        world.nodes().forEach(node -> judge.judgeNode(node.name()));
+        // `why` takes seconds, so it runs for one flow of each kind between two nodes.
+        Set<List<Object>> kinds = new HashSet<>();
+        for (Timeline.Attempt attempt : traffic) {
+            Flow flow = attempt.flow();
+            if (kinds.add(List.of(Set.copyOf(flow.nodes()), attempt.result(), flow.from().isDevice() || flow.to().isDevice()))) {
+                judge.judgeFlow(flow, attempt.result());
+            }
+        }
+        return List.copyOf(judge.violations);
+    }
+
+    private void judgeNode(String node) {
+        if (world.isFaultless()) {
+            List<Finding> findings = reports.status(node);
+            findings.forEach(it -> add(Violation.Rule.UNHEALTHY, it.code(), "status on " + node + ": " + it.line()));
+            status.put(node, findings);
+            judgeDoctor(node);
+        } else if (isJudged(node)) {
+            status.put(node, reports.status(node));
+            audit("status", node, status.get(node));
+        }
+    }
+
+    private void judgeDoctor(String node) {
+        // An earlier `doctor` asks members without UDP to test its join port, and believes them.
+        if (world.isOlder(node) && !world.nodes().stream().allMatch(Node::usesUdp)) {
+            return;
+        }
+        Explanation doctor = reports.doctor(node);
+        if (!doctor.good()) {
+            add(Violation.Rule.UNHEALTHY, cause(doctor), "doctor on " + node + ": " + doctor.verdict() + " " + doctor.findings().stream().map(Finding::cause).toList());
+        }
+    }
+
+    private void judgeFlow(Flow flow, Timeline.Result result) {
+        if (result == Timeline.Result.PASSED) {
+            if (paths.supports(flow) && flow.nodes().stream().allMatch(this::isJudged)) {
+                Explanation why = why(flow);
+                if (!why.good()) {
+                    add(Violation.Rule.FALSE_BLAME, cause(why), flow + " works, but why says: " + why.verdict());
+                }
+            }
+        } else if (!world.faults().isEmpty() && flow.nodes().stream().noneMatch(world::isOlder) && flow.nodes().stream().anyMatch(this::isJudged)) {
+            requireReport(flow);
+            requireExplanation(flow, result);
+        }
+    }
+
+    private void requireReport(Flow flow) {
+        if (flow.ends().stream().anyMatch(this::looksSwitchedOff)) {
+            return;
+        }
+        List<String> codes = flow.nodes().stream().flatMap(node -> status.getOrDefault(node, List.of()).stream()).map(Finding::code).toList();
+        Optional<String> required = blame.requiredCode(flow);
+        if (!required.map(codes::contains).orElse(!codes.isEmpty())) {
+            add(Violation.Rule.UNREPORTED, required.orElse(""), flow + " fails, and status at its ends reports " + codes);
+        }
+    }
+
+    /// One end suffices: a node that hears nothing cannot tell on which side the fault is.
+    private void requireExplanation(Flow flow, Timeline.Result result) {
+        List<String> verdicts = new ArrayList<>();
+        boolean located = false;
+        for (Flow direction : List.of(flow, flow.reversed())) {
+            String node = direction.from().node();
+            if (isJudged(node) && new Policy(world).allows(direction) && !isNew(direction.to())) {
+                Explanation why = why(direction);
+                verdicts.add(why.verdict());
+                located |= (!why.good() || result == Timeline.Result.LOOKUP_FAILED) && why.findings().stream().anyMatch(it -> blame.locates(node, it));
+                if (cause(why).equals("peer-unreachable") && !world.node(node).usesUdp() && !paths.reachesEntryPoint(world.node(node))) {
+                    add(Violation.Rule.UNEXPLAINED, "entry-point", node + " reaches no entry point, but why says: " + why.verdict());
+                }
+            } else if (isJudged(node)) {
+                located |= status.get(node).stream().anyMatch(it -> blame.locates(node, it));
+            }
+        }
+        if (!located && !verdicts.isEmpty()) {
+            add(Violation.Rule.UNEXPLAINED, "", flow + " fails, but why says: " + verdicts);
+        }
+    }
+
+    private Explanation why(Flow flow) {
+        Explanation why = reports.why(flow);
+        if (!world.isFaultless()) {
+            audit("why", flow.from().node(), why.findings());
+        }
+        return why;
+    }
+
+    private void audit(String command, String node, List<Finding> findings) {
+        findings.stream().filter(it -> !blame.justifies(node, it))
+                .forEach(it -> add(Violation.Rule.FALSE_BLAME, it.code(), command + " on " + node + ": " + it.line()));
+    }
+
+    /// A device whose packets never reach its gateway is no problem of the gateway.
+    private boolean looksSwitchedOff(Workload workload) {
+        return workload.isDevice() && !paths.isAttached(workload) && !world.has(workload.node(), FaultKind.TAKE_DEVICE_PORT);
+    }
+
+    /// The other side of a partition has not heard of a container that was attached during it.
+    private boolean isNew(Workload workload) {
+        return world.recent().stream().anyMatch(step -> step.subject().equals(workload.name()));
+    }
+
+    private boolean isJudged(String node) {
+        return world.agentRuns(node) && !world.isOlder(node) && !world.isEvicted(node);
+    }
+
+    private static String cause(Explanation explanation) {
+        return explanation.good() || explanation.findings().isEmpty() ? "" : explanation.findings().getFirst().code();
+    }
+
+    private void add(Violation.Rule rule, String detail, String text) {
+        violations.add(new Violation(rule, detail, text));
+    }
+}
