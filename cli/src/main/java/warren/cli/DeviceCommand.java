@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import warren.control.text.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import warren.control.DeviceStatus;
 import warren.control.Durations;
 import warren.control.Message;
 import warren.control.NewDevice;
+import warren.control.text.UserText;
 
 /// `warren device add`, `list` and `remove`.
 final class DeviceCommand {
@@ -62,7 +62,8 @@ final class DeviceCommand {
     private static void add(Arguments arguments, Console console)
             throws IOException, UsageException {
         String ttlText = arguments.value(TTL);
-Long ttl = ttlText != null && !UserText.keyword(ttlText).equals("never")
+        Long ttl =
+                ttlText != null && !UserText.keyword(ttlText).equals("never")
                         ? (Long) arguments.duration(TTL, Duration.ZERO, Durations.MAX).toSeconds()
                         : null;
         var request =

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import org.java_websocket.enums.Role;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.HostPort;
 import warren.control.ControlClient;
@@ -21,72 +20,104 @@ import warren.control.PeerStatus;
 import warren.net.Endpoint;
 import warren.websocket.Loopback;
 
-/// Warns when a command affects nodes that depend on an entry point. A warning never fails the command.
+/// Warns when a command affects nodes that depend on an entry point. A warning never fails the
+/// command.
 final class EntryPointWarnings {
-/// The path between an entry point and its client, as either end reports it.
-private static final String WEBSOCKET = "websocket";
+    /// The path between an entry point and its client, as either end reports it.
+    private static final String WEBSOCKET = "websocket";
 
-private EntryPointWarnings() {}
+    private EntryPointWarnings() {}
 
-static void warnOfFailedListener(Console console) {
-try {
-for (Finding finding : console.client().status().findings()) {
-if (finding.code().equals("websocket-failed") && finding.node() == null) {
-console.warn("nodes that need WebSocket may be unable to join: " + finding.line());
-}
-}
-} catch (IOException _) {
-// The invitation is valid regardless.
-}
-}
+    static void warnOfFailedListener(Console console) {
+        try {
+            for (Finding finding : console.client().status().findings()) {
+                if (finding.code().equals("websocket-failed") && finding.node() == null) {
+                    console.warn(
+                            "nodes that need WebSocket may be unable to join: " + finding.line());
+                }
+            }
+        } catch (IOException _) {
+            // The invitation is valid regardless.
+        }
+    }
 
-/// Names the members whose only entry point is about to be removed.
-///
-/// @param evicted a name or the start of an ID; null if this node leaves
-static void warnOfRemoval(@Nullable String evicted, Console console) {
-try {
-ControlClient agent = console.client();
-List<PeerStatus> peers = agent.peers();
-List<PeerStatus> matches = peers.stream().filter(it -> evicted != null && (it.name().equalsIgnoreCase(evicted) || it.id().startsWith(evicted))).toList();
-boolean forwards = evicted == null ? peers.stream().anyMatch(it -> role(it) == Loopback.Role.CLIENT) : matches.size() == 1 && forwards(matches.getFirst(), peers);
-NodeStatus self = forwards ? agent.status().node() : null;
-if (self == null) { return; }
-Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
-peers.forEach(it -> names.put(it.id(), it.name()));
-String removed = evicted == null ? self.id() : matches.getFirst().id();
-String name = names.remove(removed);
-Set<String> clients = connected(agent, names.keySet(), Set.of(removed));
-clients.removeAll(connected(agent, clients, names.keySet()));
-if (!clients.isEmpty()) {
-String cutOff = clients.stream().map(names::get).sorted().collect(Collectors.joining(", "));
-console.warn(("removing %s cuts off the nodes that have no other entry point: %s;" + " set `websocket = 443` on another member, restart its agent, and pipe" + " its `warren invite` into `warren join -` on those nodes").formatted(name, cutOff));
-}
-} catch (IOException _) {
-// The agent runs an earlier release, or the command itself reports the failure.
-}
-}
+    /// Names the members whose only entry point is about to be removed.
+    ///
+    /// @param evicted a name or the start of an ID; null if this node leaves
+    static void warnOfRemoval(@Nullable String evicted, Console console) {
+        try {
+            ControlClient agent = console.client();
+            List<PeerStatus> peers = agent.peers();
+            List<PeerStatus> matches =
+                    peers.stream()
+                            .filter(
+                                    it ->
+                                            evicted != null
+                                                    && (it.name().equalsIgnoreCase(evicted)
+                                                            || it.id().startsWith(evicted)))
+                            .toList();
+            boolean forwards =
+                    evicted == null
+                            ? peers.stream().anyMatch(it -> role(it) == Loopback.Role.CLIENT)
+                            : matches.size() == 1 && forwards(matches.getFirst(), peers);
+            NodeStatus self = forwards ? agent.status().node() : null;
+            if (self == null) {
+                return;
+            }
+            Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
+            peers.forEach(it -> names.put(it.id(), it.name()));
+            String removed = evicted == null ? self.id() : matches.getFirst().id();
+            String name = names.remove(removed);
+            Set<String> clients = connected(agent, names.keySet(), Set.of(removed));
+            clients.removeAll(connected(agent, clients, names.keySet()));
+            if (!clients.isEmpty()) {
+                String cutOff =
+                        clients.stream().map(names::get).sorted().collect(Collectors.joining(", "));
+                console.warn(
+                        ("removing %s cuts off the nodes that have no other entry point: %s;"
+                                        + " set `websocket = 443` on another member, restart its agent, and pipe"
+                                        + " its `warren invite` into `warren join -` on those nodes")
+                                .formatted(name, cutOff));
+            }
+        } catch (IOException _) {
+            // The agent runs an earlier release, or the command itself reports the failure.
+        }
+    }
 
-/// Whether the node is this node's entry point, or relays to another peer. A client does neither.
-private static boolean forwards(PeerStatus node, List<PeerStatus> peers) {
-return role(node) == Loopback.Role.TUNNEL || peers.stream().anyMatch(it -> it.path().endsWith("relayed by " + node.name()));
-}
+    /// Whether the node is this node's entry point, or relays to another peer. A client does
+    /// neither.
+    private static boolean forwards(PeerStatus node, List<PeerStatus> peers) {
+        return role(node) == Loopback.Role.TUNNEL
+                || peers.stream().anyMatch(it -> it.path().endsWith("relayed by " + node.name()));
+    }
 
-private static Loopback.@Nullable Role role(PeerStatus peer) {
-String endpoint = peer.endpoint();
-if (endpoint == null || !peer.path().equals(WEBSOCKET) || !endpoint.startsWith("127.")) { return null; }
-HostPort at = HostPort.parse(endpoint, Loopback.PORT);
-return Loopback.role(Endpoint.of(at.address(), at.port()));
-}
+    private static Loopback.@Nullable Role role(PeerStatus peer) {
+        String endpoint = peer.endpoint();
+        if (endpoint == null || !peer.path().equals(WEBSOCKET) || !endpoint.startsWith("127.")) {
+            return null;
+        }
+        HostPort at = HostPort.parse(endpoint, Loopback.PORT);
+        return Loopback.role(Endpoint.of(at.address(), at.port()));
+    }
 
-/// The IDs of those `nodes` that have a working WebSocket connection to any of the `targets`.
-private static Set<String> connected(ControlClient agent, Set<String> nodes, Set<String> targets) throws IOException {
-Set<String> found = new TreeSet<>();
-for (List<String> rows : pages(nodes)) { for (List<String> columns : pages(targets)) {
-for (MatrixRow row : agent.matrix(new MatrixRequest(rows, columns))) {
-if (row.cells().stream().anyMatch(it -> it.path().equals(WEBSOCKET) && !it.down())) { found.add(row.id()); }
-} } }
-return found;
-}
+    /// The IDs of those `nodes` that have a working WebSocket connection to any of the `targets`.
+    private static Set<String> connected(
+            ControlClient agent, Set<String> nodes, Set<String> targets) throws IOException {
+        Set<String> found = new TreeSet<>();
+        for (List<String> rows : pages(nodes)) {
+            for (List<String> columns : pages(targets)) {
+                for (MatrixRow row : agent.matrix(new MatrixRequest(rows, columns))) {
+                    if (row.cells().stream()
+                            .anyMatch(it -> it.path().equals(WEBSOCKET) && !it.down())) {
+                        found.add(row.id());
+                    }
+                }
+            }
+        }
+        return found;
+    }
 
-private static List<List<String>> pages(Set<String> ids) { return ids.stream().gather(Gatherers.windowFixed(MatrixRequest.MAX_NODES)).toList(); }
+    private static List<List<String>> pages(Set<String> ids) {
+        return ids.stream().gather(Gatherers.windowFixed(MatrixRequest.MAX_NODES)).toList();
+    }
 }

@@ -34,7 +34,8 @@ final class EvictCommand {
             console.printError("cannot confirm without a terminal; add --yes to evict " + wanted);
             return Exit.FAILED;
         }
-        EntryPointWarnings.warnOfRemoval(wanted, console); if (!arguments.has(YES) && !confirmed(wanted, console)) {
+        EntryPointWarnings.warnOfRemoval(wanted, console);
+        if (!arguments.has(YES) && !confirmed(wanted, console)) {
             console.printError("eviction cancelled");
             return Exit.FAILED;
         }

@@ -48,7 +48,8 @@ final class InviteCommand {
             throws IOException, UsageException {
         Duration ttl = arguments.duration(TTL, InviteRequest.DEFAULT_TTL, InviteRequest.MAX_TTL);
         int uses = arguments.number(USES, 1, 1, InviteRequest.MAX_USES);
-        EntryPointWarnings.warnOfFailedListener(console); NewInvitation created = console.client().invite(new InviteRequest(ttl.toSeconds(), uses)); 
+        EntryPointWarnings.warnOfFailedListener(console);
+        NewInvitation created = console.client().invite(new InviteRequest(ttl.toSeconds(), uses));
         if (arguments.has(Option.JSON)) {
             console.out().println(created.jsonText());
             return;

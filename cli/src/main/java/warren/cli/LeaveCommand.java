@@ -32,7 +32,8 @@ final class LeaveCommand {
                 (force ? agent.status().containers().stream() : Stream.<ContainerStatus>empty())
                         .map(ContainerStatus::name)
                         .collect(Collectors.joining(", "));
-        EntryPointWarnings.warnOfRemoval(null, console); Membership left = agent.leave(new LeaveRequest(force));
+        EntryPointWarnings.warnOfRemoval(null, console);
+        Membership left = agent.leave(new LeaveRequest(force));
         if (arguments.has(Option.JSON)) {
             console.out().println(left.jsonText());
         } else if (!cutOff.isEmpty()) {

@@ -58,6 +58,8 @@ final class PeersText {
         return version == null ? "unknown" : version;
     }
 
-/// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead.
-static @Nullable String shownEndpoint(String path, @Nullable String endpoint) { return path.startsWith("websocket") ? null : endpoint; }
+    /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead.
+    static @Nullable String shownEndpoint(String path, @Nullable String endpoint) {
+        return path.startsWith("websocket") ? null : endpoint;
+    }
 }

@@ -39,7 +39,8 @@ final class PingCommand {
     }
 
     private static void print(PingReport report, PrintStream out) {
-        String endpoint = PeersText.shownEndpoint(report.path(), report.endpoint()); String at = endpoint == null ? "" : " at " + endpoint;
+        String endpoint = PeersText.shownEndpoint(report.path(), report.endpoint());
+        String at = endpoint == null ? "" : " at " + endpoint;
         out.println(report.name() + ": " + report.path() + at + ", MTU " + report.mtu());
         Table table = new Table("FROM", "TO", ">ANSWERED", ">MIN MS", ">MAX MS");
         for (PingReport.Hop hop : report.hops()) {

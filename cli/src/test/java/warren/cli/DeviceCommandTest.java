@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.ControlClient;
 import warren.control.DeviceRequest;
@@ -91,20 +91,20 @@ final class DeviceCommandTest {
     }
 
     @ParameterizedTest
-@CsvSource({"ls, list", "rm a, remove a", "add a --ttl Never, add a"})
-void synonymsSendTheSameRequest(String synonym, String usual) throws Exception {
-agent.answer("/v1/devices", 200, "[]");
-agent.answer("/v1/devices/add", 200, new NewDevice(DEVICE, "", List.of()).jsonText());
-agent.answer("/v1/devices/remove", 200, DEVICE.jsonText());
-run(Exit.DONE, "device " + usual);
-String expected = agent.requests().getLast();
+    @CsvSource({"ls, list", "rm a, remove a", "add a --ttl Never, add a"})
+    void synonymsSendTheSameRequest(String synonym, String usual) throws Exception {
+        agent.answer("/v1/devices", 200, "[]");
+        agent.answer("/v1/devices/add", 200, new NewDevice(DEVICE, "", List.of()).jsonText());
+        agent.answer("/v1/devices/remove", 200, DEVICE.jsonText());
+        run(Exit.DONE, "device " + usual);
+        String expected = agent.requests().getLast();
 
-run(Exit.DONE, "device " + synonym);
+        run(Exit.DONE, "device " + synonym);
 
-assertEquals(List.of(expected, expected), agent.requests());
-}
+        assertEquals(List.of(expected, expected), agent.requests());
+    }
 
-@Test
+    @Test
     void lists() throws Exception {
         agent.answer("/v1/devices", 200, "[" + DEVICE.jsonText() + "]");
 

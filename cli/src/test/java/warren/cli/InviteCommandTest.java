@@ -47,15 +47,22 @@ final class InviteCommandTest {
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":3600,\"uses\":1}"));
     }
 
-    @Test void warnsOfAFailedEntryPoint() throws Exception {
-var failed = new Finding("websocket-failed", "cannot listen", "free the port", null, null);
-agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"findings\":[" + failed.jsonText() + "]}");
-agent.answer("/v1/invitations/create", 200, new NewInvitation("warren2.x", "ab", EXPIRES, 1).jsonText());
-assertEquals("warren2.x\n", run(Exit.DONE, "invite"));
-assertTrue(err.toString(UTF_8).contains("unable to join: cannot listen"));
-}
+    @Test
+    void warnsOfAFailedEntryPoint() throws Exception {
+        var failed = new Finding("websocket-failed", "cannot listen", "free the port", null, null);
+        agent.answer(
+                "/v1/status",
+                200,
+                "{\"state\":\"joined\",\"findings\":[" + failed.jsonText() + "]}");
+        agent.answer(
+                "/v1/invitations/create",
+                200,
+                new NewInvitation("warren2.x", "ab", EXPIRES, 1).jsonText());
+        assertEquals("warren2.x\n", run(Exit.DONE, "invite"));
+        assertTrue(err.toString(UTF_8).contains("unable to join: cannot listen"));
+    }
 
-@Test
+    @Test
     void listsAndRevokes() throws Exception {
         String entry = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd")).jsonText();
         agent.answer("/v1/invitations", 200, "[" + entry + "]");

@@ -37,12 +37,13 @@ public final class DnsProbe {
     }
 
     public static Reply timedQuery(String name, Duration timeout) throws IOException {
-        ByteBuffer message = question(name);
+        byte[] buffer = new byte[512];
+        ByteBuffer message = question(name, buffer);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout((int) timeout.toMillis());
             long start = System.nanoTime();
-            socket.send(new DatagramPacket(message.array(), message.position(), RESOLVER));
-            socket.receive(new DatagramPacket(message.array(), message.capacity()));
+            socket.send(new DatagramPacket(buffer, message.position(), RESOLVER));
+            socket.receive(new DatagramPacket(buffer, message.capacity()));
             return new Reply(outcome(message), System.nanoTime() - start);
         } catch (SocketTimeoutException _) {
             return new Reply(Outcome.TIMEOUT, timeout.toNanos());
@@ -55,12 +56,13 @@ public final class DnsProbe {
     /// @throws SocketTimeoutException if there is no response
     public static Optional<String> address(InetSocketAddress server, String name, Duration timeout)
             throws IOException {
-        ByteBuffer message = question(name);
-        DatagramPacket response = new DatagramPacket(message.array(), message.capacity());
+        byte[] buffer = new byte[512];
+        ByteBuffer message = question(name, buffer);
+        DatagramPacket response = new DatagramPacket(buffer, message.capacity());
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout((int) timeout.toMillis());
             socket.connect(server);
-            socket.send(new DatagramPacket(message.array(), message.position()));
+            socket.send(new DatagramPacket(buffer, message.position()));
             socket.receive(response);
         }
         if (outcome(message) != Outcome.ANSWER) {
@@ -71,8 +73,8 @@ public final class DnsProbe {
         return Optional.of(InetAddress.getByAddress(address).getHostAddress());
     }
 
-    private static ByteBuffer question(String name) {
-        ByteBuffer message = ByteBuffer.allocate(512);
+    private static ByteBuffer question(String name, byte[] buffer) {
+        ByteBuffer message = ByteBuffer.wrap(buffer);
         message.putInt(0x0001_0100).putInt(0x0001_0000).putInt(0); // ID 1, RD, one question
         for (String label : (name + ".").split("\\.", -1)) {
             message.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));

@@ -130,35 +130,51 @@ final class AccessRulesTest {
     }
 
     @Test
-void aListedJobLosesNoDatagram() {
- run(cluster.onB, "statsd", "driver-opt=warren.allow=job:8125 *:80").orFail();
- for (Docker docker : List.of(cluster.onA, cluster.onB, cluster.onA, cluster.onB)) {
-  docker.runAttached(List.of("--rm", "--network=name=warren,alias=job"), "/usr/bin/bash", "-c", "echo x >/dev/udp/statsd/8125").orFail();
- }
- assertEquals(List.of("4"), Manual.find("UdpNoPorts +(\\d+)", cluster.onB.sh("statsd", "nstat -asz UdpNoPorts")));
- cluster.onB.docker("rm", "--force", "statsd").orFail();
-}
+    void aListedJobLosesNoDatagram() {
+        run(cluster.onB, "statsd", "driver-opt=warren.allow=job:8125 *:80").orFail();
+        for (Docker docker : List.of(cluster.onA, cluster.onB, cluster.onA, cluster.onB)) {
+            docker.runAttached(
+                            List.of("--rm", "--network=name=warren,alias=job"),
+                            "/usr/bin/bash",
+                            "-c",
+                            "echo x >/dev/udp/statsd/8125")
+                    .orFail();
+        }
+        assertEquals(
+                List.of("4"),
+                Manual.find(
+                        "UdpNoPorts +(\\d+)", cluster.onB.sh("statsd", "nstat -asz UdpNoPorts")));
+        cluster.onB.docker("rm", "--force", "statsd").orFail();
+    }
 
-@Test
-void statusAndWhyNameAContainerThatHasLostItsNetwork() {
- cluster.onB.run("broken", List.of("--network=warren", "--cap-add=NET_ADMIN"), "/usr/bin/sleep", "3000");
- String address = cluster.onB.address("broken", "warren");
- String link = cluster.onB.sh("broken", "ip -o address show to " + address).split(" +", -1)[1];
- cluster.onB.sh("broken", "ip link set " + link + " down");
- cluster.b.awaitProblem("broken (" + address + ") has no working interface");
+    @Test
+    void statusAndWhyNameAContainerThatHasLostItsNetwork() {
+        cluster.onB.run(
+                "broken",
+                List.of("--network=warren", "--cap-add=NET_ADMIN"),
+                "/usr/bin/sleep",
+                "3000");
+        String address = cluster.onB.address("broken", "warren");
+        String link =
+                cluster.onB.sh("broken", "ip -o address show to " + address).split(" +", -1)[1];
+        cluster.onB.sh("broken", "ip link set " + link + " down");
+        cluster.b.awaitProblem("broken (" + address + ") has no working interface");
 
- cluster.onB.sh("broken", "ip link set " + link + " up");
- cluster.b.awaitProblem("broken (" + address + ") has no route");
- String verdict = cluster.a.ask(agent -> agent.why(new WhyRequest("guest", "broken"))).verdict();
- assertTrue(verdict.contains("has no route to its network"), verdict);
+        cluster.onB.sh("broken", "ip link set " + link + " up");
+        cluster.b.awaitProblem("broken (" + address + ") has no route");
+        String verdict =
+                cluster.a.ask(agent -> agent.why(new WhyRequest("guest", "broken"))).verdict();
+        assertTrue(verdict.contains("has no route to its network"), verdict);
 
- cluster.onB.sh("broken", "ip link delete " + link);
- cluster.b.awaitProblem("broken (" + address + ") has lost its interface");
- cluster.onB.docker("rm", "--force", "broken").orFail();
- cluster.b.await("the problem is gone", agent -> !agent.status().problems().toString().contains("broken"));
-}
+        cluster.onB.sh("broken", "ip link delete " + link);
+        cluster.b.awaitProblem("broken (" + address + ") has lost its interface");
+        cluster.onB.docker("rm", "--force", "broken").orFail();
+        cluster.b.await(
+                "the problem is gone",
+                agent -> !agent.status().problems().toString().contains("broken"));
+    }
 
-@Test
+    @Test
     void theGatewayBridgeIsNoWayAround() {
         String outer =
                 cluster.onB

@@ -89,14 +89,21 @@ final class DeviceTest {
     }
 
     /// Binds a port on all addresses of the gateway.
-private static Running holdUdpPort(int port) {
-Machine machine = gateway.machine();
-Running holder = machine.start(machine.file("/run/holder-" + port), "perl", "-MIO::Socket", "-e",
-"$s = IO::Socket::INET->new(LocalPort => %d, Proto => 'udp') or die; sleep".formatted(port));
-Await.until("the port is taken", () -> machine.sh("ss -Hlun").contains(":" + port + " "));
-return holder; }
+    private static Running holdUdpPort(int port) {
+        Machine machine = gateway.machine();
+        Running holder =
+                machine.start(
+                        machine.file("/run/holder-" + port),
+                        "perl",
+                        "-MIO::Socket",
+                        "-e",
+                        "$s = IO::Socket::INET->new(LocalPort => %d, Proto => 'udp') or die; sleep"
+                                .formatted(port));
+        Await.until("the port is taken", () -> machine.sh("ss -Hlun").contains(":" + port + " "));
+        return holder;
+    }
 
-@Test
+    @Test
     @Order(1)
     void aPortInUseIsRefused() {
         Machine machine = gateway.machine();
@@ -263,22 +270,23 @@ return holder; }
                         .strip());
     }
 
-    @Test @Order(4)
-void worksOnALanInsideTheOverlayRange() {
-Machine machine = laptop.machine();
-machine.sh("ip addr add 10.100.0.77/24 dev eth0");
-laptop.up(file);
-laptop.awaitPing("db.warren.internal");
+    @Test
+    @Order(4)
+    void worksOnALanInsideTheOverlayRange() {
+        Machine machine = laptop.machine();
+        machine.sh("ip addr add 10.100.0.77/24 dev eth0");
+        laptop.up(file);
+        laptop.awaitPing("db.warren.internal");
 
-// The manual's advice for a LAN that has exactly the overlay's range.
-machine.sh("ip addr del 10.100.0.77/24 dev eth0; ip addr add 10.100.0.77/16 dev eth0");
-laptop.up(file.replace("10.100.0.0/16", "10.100.0.0/17, 10.100.128.0/17"));
-laptop.awaitPing("web.warren.internal");
-machine.sh("ip addr del 10.100.0.77/16 dev eth0");
-laptop.up(file);
-}
+        // The manual's advice for a LAN that has exactly the overlay's range.
+        machine.sh("ip addr del 10.100.0.77/24 dev eth0; ip addr add 10.100.0.77/16 dev eth0");
+        laptop.up(file.replace("10.100.0.0/16", "10.100.0.0/17, 10.100.128.0/17"));
+        laptop.awaitPing("web.warren.internal");
+        machine.sh("ip addr del 10.100.0.77/16 dev eth0");
+        laptop.up(file);
+    }
 
-@Test
+    @Test
     @Order(5)
     void rotationsAndAnAgentRestartLoseNoPacket() {
         laptop.awaitPing(WEB);
@@ -376,45 +384,63 @@ laptop.up(file);
     }
 
     /// The iptables rule stands in for ufw.
-@Test @Order(8)
-void namesResolveAlthoughPort53IsTakenOrTheFailureIsReported() {
-Machine machine = gateway.machine();
-laptop.up(file);
-gateway.stopAgent("TERM");
-Running dnsServer = holdUdpPort(53);
-Running fallback = holdUdpPort(61053);
-machine.sh("iptables -A INPUT -i wrdev -j DROP");
-gateway.startAgent();
+    @Test
+    @Order(8)
+    void namesResolveAlthoughPort53IsTakenOrTheFailureIsReported() {
+        Machine machine = gateway.machine();
+        laptop.up(file);
+        gateway.stopAgent("TERM");
+        Running dnsServer = holdUdpPort(53);
+        Running fallback = holdUdpPort(61053);
+        machine.sh("iptables -A INPUT -i wrdev -j DROP");
+        gateway.startAgent();
 
-String problem = "devices cannot resolve names";
-assertTrue(add("guest", null, null).warnings().toString().contains(problem));
-assertTrue(gateway.ask(ControlClient::status).jsonText().contains(problem));
-Explanation doctor = gateway.ask(ControlClient::doctor);
-assertFalse(doctor.good());
-assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
+        String problem = "devices cannot resolve names";
+        assertTrue(add("guest", null, null).warnings().toString().contains(problem));
+        assertTrue(gateway.ask(ControlClient::status).jsonText().contains(problem));
+        Explanation doctor = gateway.ask(ControlClient::doctor);
+        assertFalse(doctor.good());
+        assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
 
-fallback.signal("KILL");
-Await.until("the port is free", () -> !machine.sh("ss -Hlunp sport 61053").contains("perl"));
-gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
-laptop.awaitPing("db.warren.internal");
-assertEquals(WEB, laptop.machine().sh("dig +short +tcp web.warren.internal").strip());
-assertFalse(gateway.ask(ControlClient::status).jsonText().contains("dns"));
+        fallback.signal("KILL");
+        Await.until(
+                "the port is free", () -> !machine.sh("ss -Hlunp sport 61053").contains("perl"));
+        gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
+        laptop.awaitPing("db.warren.internal");
+        assertEquals(WEB, laptop.machine().sh("dig +short +tcp web.warren.internal").strip());
+        assertFalse(gateway.ask(ControlClient::status).jsonText().contains("dns"));
 
-machine.sh("nft 'table inet own { chain own { type filter hook input priority 0; udp dport 61053 drop; }; }'");
-gateway.await("status names the port", agent -> !laptop.reaches("db.warren.internal") && agent.status().jsonText().contains("allow UDP and TCP port 61053"));
-machine.sh("nft delete table inet own; iptables -D INPUT -i wrdev -j DROP");
-dnsServer.signal("KILL");
-}
+        machine.sh(
+                "nft 'table inet own { chain own { type filter hook input priority 0; udp dport 61053 drop; }; }'");
+        gateway.await(
+                "status names the port",
+                agent ->
+                        !laptop.reaches("db.warren.internal")
+                                && agent.status()
+                                        .jsonText()
+                                        .contains("allow UDP and TCP port 61053"));
+        machine.sh("nft delete table inet own; iptables -D INPUT -i wrdev -j DROP");
+        dnsServer.signal("KILL");
+    }
 
-@Test @Order(9)
+    @Test
+    @Order(9)
     void theFileSurvivesARebootAndTeardownRemovesTheInterface() {
         laptop.up(file);
-laptop.awaitPing(WEB);
-// Without keepalives or unanswered data, the laptop never starts a handshake.
-laptop.machine().sh("wg set warren peer $(wg show warren peers) persistent-keepalive 0");
-gateway.await("the endpoint is saved", agent -> gateway.machine().sh("cat /var/lib/warren/device-endpoints").contains(agent.devices().getFirst().endpoint()));
-gateway.machine().reboot(); gateway.startAgent();
-gateway.await("the gateway reconnects", agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
+        laptop.awaitPing(WEB);
+        // Without keepalives or unanswered data, the laptop never starts a handshake.
+        laptop.machine().sh("wg set warren peer $(wg show warren peers) persistent-keepalive 0");
+        gateway.await(
+                "the endpoint is saved",
+                agent ->
+                        gateway.machine()
+                                .sh("cat /var/lib/warren/device-endpoints")
+                                .contains(agent.devices().getFirst().endpoint()));
+        gateway.machine().reboot();
+        gateway.startAgent();
+        gateway.await(
+                "the gateway reconnects",
+                agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
         laptop.awaitPing("db.warren.internal");
 
         gateway.stopAgent("TERM");

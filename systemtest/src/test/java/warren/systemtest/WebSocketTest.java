@@ -54,20 +54,23 @@ final class WebSocketTest {
         campus = Office.on(internet, 2);
         office.allowOnlyHttps();
         blocked = new WarrenNode(office.machine("blocked", 2), Dist.launcher());
-refusePayloadRewriting(blocked.machine());
-}
+        refusePayloadRewriting(blocked.machine());
+    }
 
-/// As recent kernels do in an unprivileged container.
-private static void refusePayloadRewriting(Machine machine) {
-String nft = machine.sh("mkdir /run/restricted; command -v nft").strip();
-machine.write("/run/restricted/nft", """
+    /// As recent kernels do in an unprivileged container.
+    private static void refusePayloadRewriting(Machine machine) {
+        String nft = machine.sh("mkdir /run/restricted; command -v nft").strip();
+        machine.write(
+                "/run/restricted/nft",
+                """
                 #!/bin/sh
                 [ "$2" = - ] || exec %1$s "$@"
                 sed 's/port set /port refused /' | %1$s "$@"
-                """.formatted(nft));
-machine.sh("chmod +x /run/restricted/nft");
-machine.prependToPath("/run/restricted");
-}
+                """
+                        .formatted(nft));
+        machine.sh("chmod +x /run/restricted/nft");
+        machine.prependToPath("/run/restricted");
+    }
 
     private static boolean runsProcess(WarrenNode node) {
         return node.machine().succeeds("pgrep", "-f", "Main websocket");
@@ -93,11 +96,11 @@ machine.prependToPath("/run/restricted");
         Paths.await(member, "blocked", "relayed by entry");
         List.of(entry, member, blocked).forEach(WarrenNode::awaitHealthy);
         assertFalse(blocked.warren("peers").orFail().out().contains("127."));
-assertFalse(blocked.warren("ping", "entry").orFail().out().contains(" at 127."));
-assertFalse(blocked.machine().sh("nft list ruleset").contains("wr_probe_in"));
-member.warren("doctor").orFail();
-String doctor = entry.warren("doctor").orFail().out();
-assertTrue(doctor.contains("can connect to wss://10.9.0.1"), doctor);
+        assertFalse(blocked.warren("ping", "entry").orFail().out().contains(" at 127."));
+        assertFalse(blocked.machine().sh("nft list ruleset").contains("wr_probe_in"));
+        member.warren("doctor").orFail();
+        String doctor = entry.warren("doctor").orFail().out();
+        assertTrue(doctor.contains("can connect to wss://10.9.0.1"), doctor);
         Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, "member")));
         assertTrue(why.good() && why.verdict().contains(RELAYED), why::toString);
         String metrics =
@@ -209,42 +212,49 @@ assertTrue(doctor.contains("can connect to wss://10.9.0.1"), doctor);
                 entry.warren("status").orFail().err().contains("changed since the agent started"));
     }
 
-    @Test @Tag("long") @Order(7)
-void aFailedConnectionIsTheCauseForEveryPeer() {
-office.allowNothing();
-blocked.awaitAlivePeers(0);
-blocked.awaitProblem("no firewall rejects the port");
-for (String peer : List.of("entry", "member")) {
-Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, peer)));
-assertTrue(why.verdict().contains("cannot connect to the entry point"), why::toString);
-}
-List<String> problems = blocked.ask(ControlClient::status).problems();
-assertEquals(1, problems.size(), problems::toString);
-office.allowOnlyHttps();
-nodes().forEach(it -> it.awaitAlivePeers(3));
-}
+    @Test
+    @Tag("long")
+    @Order(7)
+    void aFailedConnectionIsTheCauseForEveryPeer() {
+        office.allowNothing();
+        blocked.awaitAlivePeers(0);
+        blocked.awaitProblem("no firewall rejects the port");
+        for (String peer : List.of("entry", "member")) {
+            Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, peer)));
+            assertTrue(why.verdict().contains("cannot connect to the entry point"), why::toString);
+        }
+        List<String> problems = blocked.ask(ControlClient::status).problems();
+        assertEquals(1, problems.size(), problems::toString);
+        office.allowOnlyHttps();
+        nodes().forEach(it -> it.awaitAlivePeers(3));
+    }
 
-@ParameterizedTest @Tag("long") @Order(8)
-@CsvSource({"websocket, websocket", "relay, relay", "wireguard, tunnel"})
-void aFrozenProcessIsNamedAndReplaced(String command, String role) {
-String pid = entry.machine().sh("pgrep -f '[M]ain " + command + "'").strip();
-entry.machine().sh("kill -STOP " + pid);
-entry.awaitProblem("the " + role + " process (PID " + pid + ") was stopped");
-blocked.awaitPing("c", "10.100.0.2");
-blocked.awaitPing("c", "10.100.0.4");
-}
+    @ParameterizedTest
+    @Tag("long")
+    @Order(8)
+    @CsvSource({"websocket, websocket", "relay, relay", "wireguard, tunnel"})
+    void aFrozenProcessIsNamedAndReplaced(String command, String role) {
+        String pid = entry.machine().sh("pgrep -f '[M]ain " + command + "'").strip();
+        entry.machine().sh("kill -STOP " + pid);
+        entry.awaitProblem("the " + role + " process (PID " + pid + ") was stopped");
+        blocked.awaitPing("c", "10.100.0.2");
+        blocked.awaitPing("c", "10.100.0.4");
+    }
 
-@Test @Order(9)
-void removingTheOnlyEntryPointNamesItsClients() {
-Paths.await(member, "blocked", "relayed by entry");
-String warning = "removing entry cuts off the nodes that have no other entry point: blocked";
-String refused = entry.warren("leave").err(); // it still has a container
-assertTrue(refused.contains(warning), refused);
-String evicted = member.warren("evict", "entry", "--yes", "--timeout", "0").orFail().err();
-assertTrue(evicted.contains(warning), evicted);
-}
+    @Test
+    @Order(9)
+    void removingTheOnlyEntryPointNamesItsClients() {
+        Paths.await(member, "blocked", "relayed by entry");
+        String warning =
+                "removing entry cuts off the nodes that have no other entry point: blocked";
+        String refused = entry.warren("leave").err(); // it still has a container
+        assertTrue(refused.contains(warning), refused);
+        String evicted = member.warren("evict", "entry", "--yes", "--timeout", "0").orFail().err();
+        assertTrue(evicted.contains(warning), evicted);
+    }
 
-@Test @Order(10)
+    @Test
+    @Order(10)
     void leavingStopsTheProcess() {
         assertTrue(runsProcess(blocked));
         blocked.warren("leave", "--force").orFail();

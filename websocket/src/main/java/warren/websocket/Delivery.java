@@ -98,7 +98,12 @@ final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
         }
         Route route = channel == Datagrams.TUNNEL ? tunnel : relay;
         int slot = batch.add(memory, offset, length);
-        batch.destination(slot, Integer.SIZE, 0, LOCALHOST, port.destinationPort(route, memory, offset, length));
+        batch.destination(
+                slot,
+                Integer.SIZE,
+                0,
+                LOCALHOST,
+                port.destinationPort(route, memory, offset, length));
         batch.source(slot, 0, route.address(), 0);
         if (length > size) {
             batch.segment(slot, size);

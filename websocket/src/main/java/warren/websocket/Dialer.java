@@ -46,17 +46,24 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
             socket =
                     proxy == null ? open(url.host(), url.port()) : open(proxy.host(), proxy.port());
         } catch (IOException e) {
-            throw proxy == null ? failure(connectFailure(e), "", e) : failure(Kind.PROXY_UNREACHABLE, "cannot connect to the proxy " + proxy + ": ", e);
+            throw proxy == null
+                    ? failure(connectFailure(e), "", e)
+                    : failure(
+                            Kind.PROXY_UNREACHABLE,
+                            "cannot connect to the proxy " + proxy + ": ",
+                            e);
         }
         Watchdog watchdog = Watchdog.start(socket, HANDSHAKE_TIMEOUT);
         Kind kind = Kind.PROXY_UPSTREAM;
-String step = "the proxy " + proxy + ": ";
+        String step = "the proxy " + proxy + ": ";
         try {
             if (proxy != null) {
                 proxy.connect(socket.getInputStream(), socket.getOutputStream(), url);
             }
             step = proxy == null ? "" : "through the proxy " + proxy + ": ";
-            kind = Kind.TLS; SSLSocket tls = secure(socket, url); kind = Kind.INTERRUPTED;
+            kind = Kind.TLS;
+            SSLSocket tls = secure(socket, url);
+            kind = Kind.INTERRUPTED;
             return new Dialed(
                     WebSocketConnection.connect(tls.getInputStream(), tls.getOutputStream(), url),
                     socket,
@@ -68,14 +75,19 @@ String step = "the proxy " + proxy + ": ";
     }
 
     private static Kind connectFailure(IOException e) {
-return switch (e) { case UnknownHostException _ -> Kind.UNKNOWN_HOST; case ConnectException _ -> Kind.REFUSED; default -> Kind.NO_RESPONSE; };
-}
+        return switch (e) {
+            case UnknownHostException _ -> Kind.UNKNOWN_HOST;
+            case ConnectException _ -> Kind.REFUSED;
+            default -> Kind.NO_RESPONSE;
+        };
+    }
 
-/// @param ofStep applies unless the exception is more specific
-private static DialException failure(Kind ofStep, String step, IOException e) {
-Kind kind = e instanceof DialException known ? known.kind() : ofStep;
+    /// @param ofStep applies unless the exception is more specific
+    private static DialException failure(Kind ofStep, String step, IOException e) {
+        Kind kind = e instanceof DialException known ? known.kind() : ofStep;
         String reason;
-        if (e.getCause() instanceof CertificateException untrusted) { kind = Kind.CERTIFICATE;
+        if (e.getCause() instanceof CertificateException untrusted) {
+            kind = Kind.CERTIFICATE;
             reason = String.valueOf(untrusted.getMessage());
         } else if (e instanceof UnknownHostException) {
             reason = "unknown host";

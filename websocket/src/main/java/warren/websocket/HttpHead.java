@@ -48,9 +48,15 @@ final class HttpHead {
         return Integer.parseInt(line.group(1));
     }
 
-/// The comma-separated values of all headers with this name, in lower case.
-static List<String> values(byte[] head, String name) {
-String prefix = name.toLowerCase(Locale.ROOT) + ":";
-return new String(head, ISO_8859_1).toLowerCase(Locale.ROOT).lines().filter(line -> line.startsWith(prefix)).flatMap(line -> Stream.of(line.substring(prefix.length()).split(",", -1))).map(String::strip).toList();
-}
+    /// The comma-separated values of all headers with this name, in lower case.
+    static List<String> values(byte[] head, String name) {
+        String prefix = name.toLowerCase(Locale.ROOT) + ":";
+        return new String(head, ISO_8859_1)
+                .toLowerCase(Locale.ROOT)
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .flatMap(line -> Stream.of(line.substring(prefix.length()).split(",", -1)))
+                .map(String::strip)
+                .toList();
+    }
 }

@@ -58,19 +58,30 @@ public record HttpProxy(String host, int port, @Nullable String credentials) {
         }
         out.write((request + "\r\n").getBytes(US_ASCII));
         byte[] response = HttpHead.read(in);
-int status = HttpHead.status(response);
-if (status / 100 != 2) { throw refusal(status, HttpHead.values(response, "Proxy-Authenticate")); }
-}
+        int status = HttpHead.status(response);
+        if (status / 100 != 2) {
+            throw refusal(status, HttpHead.values(response, "Proxy-Authenticate"));
+        }
+    }
 
-private DialException refusal(int status, List<String> challenges) {
-String suffix = ", HTTP status " + status;
-if (status >= 500) { return new DialException(Kind.PROXY_UPSTREAM, "cannot reach the entry point" + suffix); }
-if (status != 407) { return new DialException(Kind.PROXY_DENIED, "refused the connection" + suffix); }
-if (!challenges.isEmpty() && challenges.stream().noneMatch(it -> it.startsWith("basic"))) {
-return new DialException(Kind.PROXY_SCHEME, "does not offer Basic authentication" + suffix); }
-String reason = credentials == null ? "requires a user name and password" : "rejected the user name and password";
-return new DialException(Kind.PROXY_CREDENTIALS, reason + suffix);
-}
+    private DialException refusal(int status, List<String> challenges) {
+        String suffix = ", HTTP status " + status;
+        if (status >= 500) {
+            return new DialException(Kind.PROXY_UPSTREAM, "cannot reach the entry point" + suffix);
+        }
+        if (status != 407) {
+            return new DialException(Kind.PROXY_DENIED, "refused the connection" + suffix);
+        }
+        if (!challenges.isEmpty() && challenges.stream().noneMatch(it -> it.startsWith("basic"))) {
+            return new DialException(
+                    Kind.PROXY_SCHEME, "does not offer Basic authentication" + suffix);
+        }
+        String reason =
+                credentials == null
+                        ? "requires a user name and password"
+                        : "rejected the user name and password";
+        return new DialException(Kind.PROXY_CREDENTIALS, reason + suffix);
+    }
 
     @Override
     public String toString() {

@@ -57,7 +57,7 @@ final class LoopbackPort implements Closeable {
     private final Map<Long, Target> targets = new TreeMap<>();
     private volatile Table table = new Table(targets);
     private volatile boolean stopped;
-private volatile @Nullable Settings settings;
+    private volatile @Nullable Settings settings;
 
     private LoopbackPort(UdpPort port) throws ErrnoException {
         this.port = port;
@@ -78,24 +78,34 @@ private volatile @Nullable Settings settings;
     }
 
     /// Applies to running streams too, because a restarted agent has new [ProbePorts].
-void update(Settings next) { settings = next; }
+    void update(Settings next) {
+        settings = next;
+    }
 
-/// The local port for a datagram that has arrived on a route.
-int destinationPort(Route route, MemorySegment memory, int offset, int length) {
-Settings now = settings;
-return now != null && now.probes().isProbe(memory, offset, length) ? now.probePort(route.port()) : route.port();
-}
+    /// The local port for a datagram that has arrived on a route.
+    int destinationPort(Route route, MemorySegment memory, int offset, int length) {
+        Settings now = settings;
+        return now != null && now.probes().isProbe(memory, offset, length)
+                ? now.probePort(route.port())
+                : route.port();
+    }
 
-/// The port of the route to which a local datagram belongs.
-private int routePort(ReceiveBatch batch, int slot) {
-Settings now = settings;
-int source = batch.sourcePort(slot);
-return now != null && now.probes().isProbe(batch.memory(), batch.offset(slot), batch.length(slot)) ? now.sharedPort(source) : source;
-}
+    /// The port of the route to which a local datagram belongs.
+    private int routePort(ReceiveBatch batch, int slot) {
+        Settings now = settings;
+        int source = batch.sourcePort(slot);
+        return now != null
+                        && now.probes()
+                                .isProbe(batch.memory(), batch.offset(slot), batch.length(slot))
+                ? now.sharedPort(source)
+                : source;
+    }
 
-UdpSocket socket() { return socket; }
+    UdpSocket socket() {
+        return socket;
+    }
 
-/// Runs a stream until its connection ends or the thread is interrupted. It takes over the
+    /// Runs a stream until its connection ends or the thread is interrupted. It takes over the
     /// routes of an earlier one.
     ///
     /// @param admit is asked for each received datagram; a refusal drops its whole run

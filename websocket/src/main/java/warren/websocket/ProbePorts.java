@@ -13,12 +13,13 @@ import java.nio.ByteOrder;
 /// @param relay the socket for probes at the relay's port; 0 if there is none
 /// @param magic the first four bytes of every probe and key notice
 public record ProbePorts(int tunnel, int relay, int magic) {
-/// For the settings of an earlier release, which leave the translation to nftables.
-static final ProbePorts NONE = new ProbePorts(0, 0, 0);
+    /// For the settings of an earlier release, which leave the translation to nftables.
+    static final ProbePorts NONE = new ProbePorts(0, 0, 0);
 
-private static final ValueLayout.OfInt FIRST_BYTES = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
+    private static final ValueLayout.OfInt FIRST_BYTES =
+            ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
-boolean isProbe(MemorySegment memory, int offset, int length) {
-return length >= Integer.BYTES && memory.get(FIRST_BYTES, offset) == magic;
-}
+    boolean isProbe(MemorySegment memory, int offset, int length) {
+        return length >= Integer.BYTES && memory.get(FIRST_BYTES, offset) == magic;
+    }
 }

@@ -30,7 +30,8 @@ import warren.net.WebSocketUrl;
 /// @param secret the source of this node's tokens
 public record Settings(
         int tunnelPort,
-        int relayPort, ProbePorts probes,
+        int relayPort,
+        ProbePorts probes,
         @Nullable Server server,
         Map<Long, List<WebSocketUrl>> entries,
         ProxySettings proxies,
@@ -60,7 +61,8 @@ public record Settings(
             all.load(new StringReader(Files.readString(file)));
             return new Settings(
                     Integer.parseInt(required(all, "tunnel-port")),
-                    Integer.parseInt(required(all, "relay-port")), all.containsKey("probe-port") ? probes(all) : ProbePorts.NONE,
+                    Integer.parseInt(required(all, "relay-port")),
+                    all.containsKey("probe-port") ? probes(all) : ProbePorts.NONE,
                     all.containsKey("address") ? server(all) : null,
                     entries(all),
                     new ProxySettings(required(all, "proxy"), required(all, "no-proxy")),
@@ -71,10 +73,13 @@ public record Settings(
     }
 
     private static ProbePorts probes(Properties all) {
-return new ProbePorts(Integer.parseInt(required(all, "probe-port")), Integer.parseInt(required(all, "relay-probe-port")), Integer.parseInt(required(all, "probe-magic")));
-}
+        return new ProbePorts(
+                Integer.parseInt(required(all, "probe-port")),
+                Integer.parseInt(required(all, "relay-probe-port")),
+                Integer.parseInt(required(all, "probe-magic")));
+    }
 
-private static Server server(Properties all) {
+    private static Server server(Properties all) {
         return new Server(
                 Endpoint.of(
                         IpAddress.parse(required(all, "address")),
@@ -106,25 +111,27 @@ private static Server server(Properties all) {
     }
 
     /// The port that receives the probes that are addressed to the tunnel's or the relay's port.
-int probePort(int shared) {
-int own = shared == tunnelPort ? probes.tunnel() : probes.relay();
-return own == 0 ? shared : own;
-}
+    int probePort(int shared) {
+        int own = shared == tunnelPort ? probes.tunnel() : probes.relay();
+        return own == 0 ? shared : own;
+    }
 
-/// The inverse of [#probePort]. Other ports are returned unchanged.
-int sharedPort(int source) {
-if (source == probePort(tunnelPort)) { return tunnelPort; }
-return source == probePort(relayPort) ? relayPort : source;
-}
+    /// The inverse of [#probePort]. Other ports are returned unchanged.
+    int sharedPort(int source) {
+        if (source == probePort(tunnelPort)) {
+            return tunnelPort;
+        }
+        return source == probePort(relayPort) ? relayPort : source;
+    }
 
-public void save(Path directory) throws IOException {
+    public void save(Path directory) throws IOException {
         Properties all = new Properties();
         all.setProperty("tunnel-port", Integer.toString(tunnelPort));
         all.setProperty("relay-port", Integer.toString(relayPort));
         all.setProperty("probe-port", Integer.toString(probes.tunnel()));
-all.setProperty("relay-probe-port", Integer.toString(probes.relay()));
-all.setProperty("probe-magic", Integer.toString(probes.magic()));
-all.setProperty("proxy", proxies.proxy());
+        all.setProperty("relay-probe-port", Integer.toString(probes.relay()));
+        all.setProperty("probe-magic", Integer.toString(probes.magic()));
+        all.setProperty("proxy", proxies.proxy());
         all.setProperty("no-proxy", proxies.noProxy());
         all.setProperty("secret", secret.toString());
         if (server != null) {

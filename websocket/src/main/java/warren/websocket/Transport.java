@@ -23,7 +23,7 @@ final class Transport implements Closeable {
 
     static Transport start(Settings settings, LoopbackPort port) throws IOException {
         port.update(settings);
-Listener listener =
+        Listener listener =
                 settings.server() == null
                         ? null
                         : Listener.start(settings, new Clients(port, Clients.MAX));
@@ -40,7 +40,8 @@ Listener listener =
         if (listener != null && !next.equals(settings)) {
             listener.update(next);
         }
-        settings = next; port.update(next);
+        settings = next;
+        port.update(next);
         updateClients();
         return true;
     }

@@ -84,7 +84,9 @@ final class WebSocketConnection {
         byte[] response = HttpHead.read(in);
         int status = HttpHead.status(response);
         if (status != 101) {
-            throw new DialException(Kind.ofStatus(status), "HTTP status " + status + " instead of a WebSocket upgrade");
+            throw new DialException(
+                    Kind.ofStatus(status),
+                    "HTTP status " + status + " instead of a WebSocket upgrade");
         }
         connection.open(response);
         return connection;
@@ -93,9 +95,12 @@ final class WebSocketConnection {
     /// Runs the server's side of the opening handshake. For other requests, see [PlainRequests].
     static WebSocketConnection accept(InputStream in, OutputStream out) throws IOException {
         byte[] head = HttpHead.read(in);
-byte[] response = PlainRequests.response(head);
-if (response != null) { out.write(response); throw new ProtocolException("not a WebSocket request"); }
-WebSocketConnection connection = new WebSocketConnection(in, out, true);
+        byte[] response = PlainRequests.response(head);
+        if (response != null) {
+            out.write(response);
+            throw new ProtocolException("not a WebSocket request");
+        }
+        WebSocketConnection connection = new WebSocketConnection(in, out, true);
         connection.open(head);
         return connection;
     }

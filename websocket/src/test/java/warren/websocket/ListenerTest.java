@@ -82,9 +82,11 @@ final class ListenerTest {
         return true;
     }
 
-    private Settings settings(boolean plain) { return settings(plain, ProbePorts.NONE); }
+    private Settings settings(boolean plain) {
+        return settings(plain, ProbePorts.NONE);
+    }
 
-private Settings settings(boolean plain, ProbePorts probes) {
+    private Settings settings(boolean plain, ProbePorts probes) {
         var server =
                 new Settings.Server(
                         Endpoint.of(IpAddress.of(LOCALHOST), url.port()),
@@ -93,7 +95,8 @@ private Settings settings(boolean plain, ProbePorts probes) {
                         PEM);
         return new Settings(
                 tunnel.getLocalPort(),
-                relay.getLocalPort(), probes,
+                relay.getLocalPort(),
+                probes,
                 server,
                 Map.of(),
                 ProxySettings.NONE,
@@ -196,7 +199,8 @@ private Settings settings(boolean plain, ProbePorts probes) {
             var settings =
                     new Settings(
                             own.getLocalPort(),
-                            0, ProbePorts.NONE,
+                            0,
+                            ProbePorts.NONE,
                             null,
                             Map.of(5L, List.of(url)),
                             ProxySettings.NONE,
@@ -507,42 +511,67 @@ private Settings settings(boolean plain, ProbePorts probes) {
         assertEquals("\0\1a", datagrams(member));
     }
 
-@ParameterizedTest @ValueSource(ints = {Datagrams.TUNNEL, Datagrams.RELAY})
-void exchangesProbesWithTheCurrentAgentWithoutNftables(int channel) throws IOException {
-WebSocketConnection client = client(1);
-boolean relayed = channel == Datagrams.RELAY;
-for (int agents = 0; agents < 2; agents++) {
-try (DatagramSocket probes = new DatagramSocket(0, LOCALHOST); DatagramSocket relayProbes = new DatagramSocket(0, LOCALHOST); DatagramSocket other = new DatagramSocket(0, LOCALHOST)) {
-int magic = ISO_8859_1.encode("ping").getInt();
-port.update(settings(false, new ProbePorts(probes.getLocalPort(), relayProbes.getLocalPort(), magic)));
-DatagramSocket own = relayed ? relayProbes : probes;
-send(client, channel, "ping1");
-DatagramPacket probe = receive(own, "ping1");
-send(client, channel, "pin");
-DatagramPacket data = receive(relayed ? relay : tunnel, "pin");
+    @ParameterizedTest
+    @ValueSource(ints = {Datagrams.TUNNEL, Datagrams.RELAY})
+    void exchangesProbesWithTheCurrentAgentWithoutNftables(int channel) throws IOException {
+        WebSocketConnection client = client(1);
+        boolean relayed = channel == Datagrams.RELAY;
+        for (int agents = 0; agents < 2; agents++) {
+            try (DatagramSocket probes = new DatagramSocket(0, LOCALHOST);
+                    DatagramSocket relayProbes = new DatagramSocket(0, LOCALHOST);
+                    DatagramSocket other = new DatagramSocket(0, LOCALHOST)) {
+                int magic = ISO_8859_1.encode("ping").getInt();
+                port.update(
+                        settings(
+                                false,
+                                new ProbePorts(
+                                        probes.getLocalPort(), relayProbes.getLocalPort(), magic)));
+                DatagramSocket own = relayed ? relayProbes : probes;
+                send(client, channel, "ping1");
+                DatagramPacket probe = receive(own, "ping1");
+                send(client, channel, "pin");
+                DatagramPacket data = receive(relayed ? relay : tunnel, "pin");
 
-own.send(data); // ignored: not a probe
-other.send(probe); // ignored: not from the agent
-probe.setData("ping2".getBytes(ISO_8859_1));
-own.send(probe);
-assertEquals((relayed ? "\200" : "\0") + "\5ping2", datagrams(client));
-} } }
+                own.send(data); // ignored: not a probe
+                other.send(probe); // ignored: not from the agent
+                probe.setData("ping2".getBytes(ISO_8859_1));
+                own.send(probe);
+                assertEquals((relayed ? "\200" : "\0") + "\5ping2", datagrams(client));
+            }
+        }
+    }
 
-@ParameterizedTest @CsvSource({"GET /, Host: a, 200", "HEAD /health, Host: a, 200", "GET /, Upgrade: h2c, 200", "POST /, Host: a, 404", "GET /, sec-websocket-key: a, 426"})
-void answersRequestsWithoutAnUpgrade(String request, String header, int status) throws IOException {
-listener.update(settings(true));
-Socket socket = raw(request + " HTTP/1.1\r\n" + header + "\r\n\r\n");
-assertEquals(status, HttpHead.status(socket.getInputStream().readAllBytes()));
-}
+    @ParameterizedTest
+    @CsvSource({
+        "GET /, Host: a, 200",
+        "HEAD /health, Host: a, 200",
+        "GET /, Upgrade: h2c, 200",
+        "POST /, Host: a, 404",
+        "GET /, sec-websocket-key: a, 426"
+    })
+    void answersRequestsWithoutAnUpgrade(String request, String header, int status)
+            throws IOException {
+        listener.update(settings(true));
+        Socket socket = raw(request + " HTTP/1.1\r\n" + header + "\r\n\r\n");
+        assertEquals(status, HttpHead.status(socket.getInputStream().readAllBytes()));
+    }
 
-@Test void classifiesFailedConnections() throws IOException {
-WebSocketUrl untrusted = url.withFingerprint(null);
-assertEquals(Kind.CERTIFICATE, assertThrows(DialException.class, () -> dial(untrusted, List.of())).kind());
-try (Socket bound = new Socket()) {
-bound.bind(new InetSocketAddress(LOCALHOST, 0));
-WebSocketUrl closed = WebSocketUrl.of("127.0.0.1", bound.getLocalPort());
-assertEquals(Kind.REFUSED, assertThrows(DialException.class, () -> dial(closed, List.of())).kind());
-Dialer proxied = new Dialer(new ProxySettings(closed.hostAndPort(), ""));
-assertEquals(Kind.PROXY_UNREACHABLE, assertThrows(DialException.class, () -> proxied.dial(url)).kind());
-} }
+    @Test
+    void classifiesFailedConnections() throws IOException {
+        WebSocketUrl untrusted = url.withFingerprint(null);
+        assertEquals(
+                Kind.CERTIFICATE,
+                assertThrows(DialException.class, () -> dial(untrusted, List.of())).kind());
+        try (Socket bound = new Socket()) {
+            bound.bind(new InetSocketAddress(LOCALHOST, 0));
+            WebSocketUrl closed = WebSocketUrl.of("127.0.0.1", bound.getLocalPort());
+            assertEquals(
+                    Kind.REFUSED,
+                    assertThrows(DialException.class, () -> dial(closed, List.of())).kind());
+            Dialer proxied = new Dialer(new ProxySettings(closed.hostAndPort(), ""));
+            assertEquals(
+                    Kind.PROXY_UNREACHABLE,
+                    assertThrows(DialException.class, () -> proxied.dial(url)).kind());
+        }
+    }
 }

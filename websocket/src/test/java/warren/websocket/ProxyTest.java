@@ -101,20 +101,36 @@ final class ProxyTest {
         assertTrue(e.getMessage().contains(words), e.getMessage());
     }
 
-private static InputStream response(int status, String header) { return new ByteArrayInputStream(("HTTP/1.1 " + status + " x\r\n" + header + "\r\n\r\n").getBytes(ISO_8859_1)); }
+    private static InputStream response(int status, String header) {
+        return new ByteArrayInputStream(
+                ("HTTP/1.1 " + status + " x\r\n" + header + "\r\n\r\n").getBytes(ISO_8859_1));
+    }
 
-@ParameterizedTest @CsvSource({"NTLM, PROXY_SCHEME", "'Negotiate, BASIC realm=x', PROXY_CREDENTIALS"})
-void blamesThePasswordOnlyIfBasicIsOffered(String offered, Kind kind) {
-InputStream in = response(407, "Proxy-Authenticate: " + offered);
-HttpProxy proxy = HttpProxy.parse("u:p@h:1");
-var out = OutputStream.nullOutputStream();
-assertEquals(kind, assertThrows(DialException.class, () -> proxy.connect(in, out, URL)).kind());
-}
+    @ParameterizedTest
+    @CsvSource({"NTLM, PROXY_SCHEME", "'Negotiate, BASIC realm=x', PROXY_CREDENTIALS"})
+    void blamesThePasswordOnlyIfBasicIsOffered(String offered, Kind kind) {
+        InputStream in = response(407, "Proxy-Authenticate: " + offered);
+        HttpProxy proxy = HttpProxy.parse("u:p@h:1");
+        var out = OutputStream.nullOutputStream();
+        assertEquals(
+                kind, assertThrows(DialException.class, () -> proxy.connect(in, out, URL)).kind());
+    }
 
-@ParameterizedTest @CsvSource({"200, NO_UPGRADE", "301, REDIRECT", "403, FORBIDDEN", "404, NOT_FOUND", "426, NO_UPGRADE", "502, BAD_GATEWAY"})
-void classifiesAReverseProxysResponse(int status, Kind kind) {
-InputStream in = response(status, "Server: x");
-var out = OutputStream.nullOutputStream();
-assertEquals(kind, assertThrows(DialException.class, () -> WebSocketConnection.connect(in, out, URL)).kind());
-}
+    @ParameterizedTest
+    @CsvSource({
+        "200, NO_UPGRADE",
+        "301, REDIRECT",
+        "403, FORBIDDEN",
+        "404, NOT_FOUND",
+        "426, NO_UPGRADE",
+        "502, BAD_GATEWAY"
+    })
+    void classifiesAReverseProxysResponse(int status, Kind kind) {
+        InputStream in = response(status, "Server: x");
+        var out = OutputStream.nullOutputStream();
+        assertEquals(
+                kind,
+                assertThrows(DialException.class, () -> WebSocketConnection.connect(in, out, URL))
+                        .kind());
+    }
 }

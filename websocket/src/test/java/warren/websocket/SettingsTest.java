@@ -26,7 +26,8 @@ final class SettingsTest {
         Settings settings =
                 new Settings(
                         1,
-                        2, new ProbePorts(7, 8, 9),
+                        2,
+                        new ProbePorts(7, 8, 9),
                         new Settings.Server(
                                 Endpoint.of(IpAddress.parse("::"), 443), 3, true, "hunter2\nkey\n"),
                         Map.of(

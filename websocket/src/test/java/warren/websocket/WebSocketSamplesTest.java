@@ -80,6 +80,7 @@ final class WebSocketSamplesTest {
                 new Settings(
                         51820,
                         51822,
+                        ProbePorts.NONE,
                         new Settings.Server(address, 51821, true, "certificate\nkey\n"),
                         Map.of(-7L, urls),
                         new ProxySettings("http://user:password@proxy.example:3128", "10.0.0.0/8"),

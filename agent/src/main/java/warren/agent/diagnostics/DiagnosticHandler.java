@@ -144,10 +144,15 @@ record DiagnosticHandler(
                     "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
                             .formatted(name(), node.record().name()));
         }
-        if (JoinPortCheck.isRestricted(map.get()) && all.stream().noneMatch(it -> it.isLiteral() && here.isNear(it.address()))) {
-return Step.unknown(name(), about, "%s cannot connect to %s at %s, but the network of %1$s may block that port".formatted(name(), node.record().name(), all));
-}
-return Step.bad(
+        if (JoinPortCheck.isRestricted(map.get())
+                && all.stream().noneMatch(it -> it.isLiteral() && here.isNear(it.address()))) {
+            return Step.unknown(
+                    name(),
+                    about,
+                    "%s cannot connect to %s at %s, but the network of %1$s may block that port"
+                            .formatted(name(), node.record().name(), all));
+        }
+        return Step.bad(
                 name(),
                 about,
                 ("%s cannot connect to %s at %s; open that port on %2$s, which nodes"

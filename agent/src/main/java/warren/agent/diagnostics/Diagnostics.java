@@ -62,7 +62,8 @@ public final class Diagnostics {
             Rejoiner rejoiner,
             Supplier<FastPathStatus> fastPath,
             DeviceChecks devices,
-            Supplier<Admissions> admissions, ProxySettings proxies,
+            Supplier<Admissions> admissions,
+            ProxySettings proxies,
             AgentSocket socket,
             int tunnelPort) {
         var transport = new DiagnosticTransport(host, socket, this::handle);
@@ -89,7 +90,8 @@ public final class Diagnostics {
                 new DiagnosticHandler(
                         host, map, checks, client, explainer, ping, matrix, rules, ruleList);
         var entryPoint = new EntryPointCheck(host, client, proxies);
-this.doctor = new Doctor(host, map, filter, names, client, health, fastPath, devices, entryPoint);
+        this.doctor =
+                new Doctor(host, map, filter, names, client, health, fastPath, devices, entryPoint);
     }
 
     public Health health() {

@@ -45,7 +45,8 @@ record Doctor(
         DiagnosticClient client,
         Health health,
         Supplier<FastPathStatus> fastPath,
-        DeviceChecks devices, EntryPointCheck entryPoint) {
+        DeviceChecks devices,
+        EntryPointCheck entryPoint) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
@@ -77,9 +78,11 @@ record Doctor(
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
             testJoinPort(report, map.get());
-WebSocketUrl url = map.get().own().entryPoint();
-if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) { report.add(entryPoint.run(url)); }
-}
+            WebSocketUrl url = map.get().own().entryPoint();
+            if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) {
+                report.add(entryPoint.run(url));
+            }
+        }
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
             long ahead = side.clockMillis() - host.instant().toEpochMilli();
             Finding skew = Diagnosis.skew(side.node(), ahead);
@@ -103,19 +106,23 @@ if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) { report.add(entry
     }
 
     /// Members in restricted networks are asked only if there are no others.
-private void testJoinPort(DoctorReport report, NetworkMap now) {
-List<Member> connected = client.connected();
-List<Member> preferred = connected.stream().filter(it -> !JoinPortCheck.isRestricted(now, it)).toList();
-List<Member> candidates = preferred.isEmpty() ? connected : preferred;
-List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
-boolean restricted = JoinPortCheck.isRestricted(now);
-List<Step> attempts = request(asked, Ask.KNOCK, restricted ? null : DiagnosticHandler.NO_NAT, Step.class);
-for (Step step : JoinPortCheck.interpret(now.own().name(), attempts, restricted || preferred.isEmpty())) {
-report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
-}
-}
+    private void testJoinPort(DoctorReport report, NetworkMap now) {
+        List<Member> connected = client.connected();
+        List<Member> preferred =
+                connected.stream().filter(it -> !JoinPortCheck.isRestricted(now, it)).toList();
+        List<Member> candidates = preferred.isEmpty() ? connected : preferred;
+        List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
+        boolean restricted = JoinPortCheck.isRestricted(now);
+        List<Step> attempts =
+                request(asked, Ask.KNOCK, restricted ? null : DiagnosticHandler.NO_NAT, Step.class);
+        for (Step step :
+                JoinPortCheck.interpret(
+                        now.own().name(), attempts, restricted || preferred.isEmpty())) {
+            report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
+        }
+    }
 
-/// Asks other members about this node.
+    /// Asks other members about this node.
     private <T extends Record & Message> List<T> request(
             List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
         MemberQuestion request = MemberQuestion.about(ask, map.get().own().id().toString(), target);

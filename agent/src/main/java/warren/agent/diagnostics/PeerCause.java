@@ -52,7 +52,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
-                .or(() -> EntryPointCause.find(peer, local)).or(this::fromTests);
+                .or(() -> EntryPointCause.find(peer, local))
+                .or(this::fromTests);
     }
 
     private Optional<Finding> fromTests() {

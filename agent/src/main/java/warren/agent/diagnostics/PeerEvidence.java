@@ -52,8 +52,8 @@ record PeerEvidence(
         BOTH_BEHIND_NAT,
         /// The cluster has no entry point for nodes without UDP.
         NO_ENTRY_POINT,
-/// See [EntryPointCause#needsEntryPoint].
-NEEDS_ENTRY_POINT,
+        /// See [EntryPointCause#needsEntryPoint].
+        NEEDS_ENTRY_POINT,
         /// Its record names none of this node's secrets.
         NO_COMMON_SECRET
     }

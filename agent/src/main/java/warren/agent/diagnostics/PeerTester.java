@@ -106,7 +106,11 @@ record PeerTester(
                 probe = paths.test(peer.id());
                 Snapshot snapshot = kernel.snapshot();
                 route = route(kernel, snapshot, peer);
-                detour = detour(kernel, snapshot, peer); if (EntryPointCause.needsEntryPoint(peer, answering(), map.get(), new HostNetwork(snapshot))) { facts.add(Fact.NEEDS_ENTRY_POINT); }
+                detour = detour(kernel, snapshot, peer);
+                if (EntryPointCause.needsEntryPoint(
+                        peer, answering(), map.get(), new HostNetwork(snapshot))) {
+                    facts.add(Fact.NEEDS_ENTRY_POINT);
+                }
                 for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
                     if (!shared.isAnothers(at)) {
                         running.add(client.async(() -> facts.addAll(connect(at))));
@@ -159,11 +163,11 @@ record PeerTester(
     }
 
     private List<Member> answering() {
-Set<NodeId> silent = gossip.status().unanswered().keySet();
-return client.connected().stream().filter(it -> !silent.contains(it.id())).toList();
-}
+        Set<NodeId> silent = gossip.status().unanswered().keySet();
+        return client.connected().stream().filter(it -> !silent.contains(it.id())).toList();
+    }
 
-/// Starts a test that adds `fact` if it passes.
+    /// Starts a test that adds `fact` if it passes.
     private AsyncResult<Boolean> check(Set<Fact> facts, Fact fact, BooleanSupplier test) {
         return client.async(() -> test.getAsBoolean() && facts.add(fact));
     }

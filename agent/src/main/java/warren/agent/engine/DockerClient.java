@@ -70,7 +70,7 @@ final class DockerClient implements DockerApi {
 
     @Override
     public Response request(String method, String path, String body) throws IOException {
-String target = versionPrefix() + path;
+        String target = versionPrefix() + path;
         UnixHttp http = connect();
         try (http) {
             UnixHttp.Response response =
@@ -85,7 +85,8 @@ String target = versionPrefix() + path;
     public Events events() throws IOException {
         // Docker sends the headers before it subscribes; `since` replays the events in that gap.
         String path =
-                versionPrefix() + "/events?since="
+                versionPrefix()
+                        + "/events?since="
                         + clock.instant().getEpochSecond()
                         + "&filters="
                         + URLEncoder.encode(DockerEvent.FILTER, StandardCharsets.UTF_8);
@@ -106,19 +107,22 @@ String target = versionPrefix() + path;
     }
 
     /// The daemon's own API version, such as `/v1.41`. No fixed version would do: Docker 20.10 ends
-/// at 1.41, and 29.0 starts at 1.44. It is not cached, because Docker can be replaced while the
-/// agent runs. Empty if a proxy in front of the socket hides the version.
-private String versionPrefix() throws IOException {
- UnixHttp http = connect();
- try (http) {
-  String version = http.send("GET", "/_ping", new byte[0]).headers().getOrDefault("api-version", "");
-  return version.matches("[0-9]+[.][0-9]+") ? "/v" + version : "";
- } catch (IOException e) {
-  throw failure("GET /_ping", e);
- }
-}
+    /// at 1.41, and 29.0 starts at 1.44. It is not cached, because Docker can be replaced while the
+    /// agent runs. Empty if a proxy in front of the socket hides the version.
+    private String versionPrefix() throws IOException {
+        UnixHttp http = connect();
+        try (http) {
+            String version =
+                    http.send("GET", "/_ping", new byte[0])
+                            .headers()
+                            .getOrDefault("api-version", "");
+            return version.matches("[0-9]+[.][0-9]+") ? "/v" + version : "";
+        } catch (IOException e) {
+            throw failure("GET /_ping", e);
+        }
+    }
 
-private record EventStream(UnixHttp http, JsonParser json) implements Events {
+    private record EventStream(UnixHttp http, JsonParser json) implements Events {
         @Override
         public DockerEvent next() throws IOException {
             try {

@@ -71,9 +71,12 @@ public final class Redeemer {
     /// @param hint further advice if none answers, given the failures
     /// @param objection consulted before the invitation is used
     public Redeemed redeem(
-            List<JoinAddress> addresses, Function<List<IOException>, String> hint, JoinInitiator.Objection objection)
+            List<JoinAddress> addresses,
+            Function<List<IOException>, String> hint,
+            JoinInitiator.Objection objection)
             throws RefusedException {
-        List<String> failures = new ArrayList<>(); List<IOException> causes = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
+        List<IOException> causes = new ArrayList<>();
         for (JoinAddress seed : addresses) {
             for (JoinAddress.Target target : resolve(seed, failures)) {
                 try (JoinConnection connection = target.dialer().dial(host)) {
@@ -81,7 +84,8 @@ public final class Redeemer {
                 } catch (RefusedException e) {
                     throw e;
                 } catch (IOException e) {
-                    causes.add(e); failures.add(seed + " (" + e.getMessage() + ")");
+                    causes.add(e);
+                    failures.add(seed + " (" + e.getMessage() + ")");
                 }
             }
         }

@@ -64,7 +64,8 @@ public record JoinDialer(
     /// Tries the seeds in order, with every address that their names resolve to, until a member
     /// answers. Stops if a member refuses, since the others would refuse as well.
     public Welcome join(List<JoinAddress> seeds, Records records) throws NotJoinedException {
-        List<String> reasons = new ArrayList<>(); List<IOException> failures = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        List<IOException> failures = new ArrayList<>();
         for (JoinAddress seed : seeds) {
             try {
                 for (Target target : seed.resolve()) {
@@ -73,14 +74,17 @@ public record JoinDialer(
                     } catch (NotJoinedException refused) {
                         throw refused;
                     } catch (IOException e) {
-                        failures.add(e); reasons.add(target.label() + " (" + e.getMessage() + ")");
+                        failures.add(e);
+                        reasons.add(target.label() + " (" + e.getMessage() + ")");
                     }
                 }
             } catch (UnknownHostException _) {
                 reasons.add(seed + " (unknown host)");
             }
         }
-        var unanswered = new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null); failures.forEach(unanswered::addSuppressed); throw unanswered;
+        var unanswered = new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null);
+        failures.forEach(unanswered::addSuppressed);
+        throw unanswered;
     }
 
     /// The cluster holds a record of this node that is as new or newer, for example because this

@@ -95,7 +95,7 @@ record JoinSeeds(List<JoinAddress> addresses) {
 
     /// @param kind `token` or `invitation`
     /// @param failures why the addresses did not answer
-String hint(String kind, List<? extends Throwable> failures) {
+    String hint(String kind, List<? extends Throwable> failures) {
         for (JoinAddress each : addresses) {
             if (each instanceof JoinAddress.WebSocket) {
                 return natHint(kind) + EntryDialing.remedy(failures);

@@ -168,7 +168,9 @@ final class NodeComponents {
         KeyNotices notices =
                 new KeyNotices(node.identity(), host.random(), gossip::learn, this::wake);
         rejoiner = new Rejoiner(host, node, gossip, this::welcome);
-        webSockets = new WebSocketService(host, config, files.directory(), gossip, rejoiner, this::ports);
+        webSockets =
+                new WebSocketService(
+                        host, config, files.directory(), gossip, rejoiner, this::ports);
         Path relay = config.runDirectory().resolve("relay");
         paths =
                 new PathLoop(
@@ -307,7 +309,7 @@ final class NodeComponents {
                                 reconciler::observeDevices,
                                 services.devicePort()),
                         access::inForce,
-EntryDialing.proxies(config),
+                        EntryDialing.proxies(config),
                         socket,
                         port);
         metrics =
@@ -416,9 +418,11 @@ EntryDialing.proxies(config),
         reconciler.kernelChanged(event);
     }
 
-    private NftRuleset.Ports ports() { return paths.ports(config.tunnelPort()); }
+    private NftRuleset.Ports ports() {
+        return paths.ports(config.tunnelPort());
+    }
 
-private void wake() {
+    private void wake() {
         reconciler.wake();
     }
 

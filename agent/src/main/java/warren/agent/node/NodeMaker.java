@@ -138,7 +138,8 @@ final class NodeMaker {
             return new Problem("cannot join: the secret was rotated meanwhile", "try again", true);
         }
         boolean unanswered = e.reason() == null;
-        String hint = unanswered && !invited ? seeds.hint("token", List.of(e.getSuppressed())) : null;
+        String hint =
+                unanswered && !invited ? seeds.hint("token", List.of(e.getSuppressed())) : null;
         return new Problem("cannot join: " + e.getMessage(), hint, unanswered);
     }
 
@@ -157,7 +158,10 @@ final class NodeMaker {
         content(settings(request, invitation.seeds()), keys, invitation.cluster(), 1);
         JoinSeeds seeds = seeds(request, invitation.seeds(), invitation.entryPoint());
         Redeemer.Redeemed redeemed =
-                redeemer.redeem(seeds.addresses(), failures -> seeds.hint("invitation", failures), this::routeConflict);
+                redeemer.redeem(
+                        seeds.addresses(),
+                        failures -> seeds.hint("invitation", failures),
+                        this::routeConflict);
         attempt = new Attempt(invitation.cluster(), keys);
         return new Credentials(
                 invitation.cluster(), redeemed.secret(), seeds.startingWith(redeemed.at()));

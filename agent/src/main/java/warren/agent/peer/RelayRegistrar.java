@@ -180,8 +180,11 @@ final class RelayRegistrar {
         try {
             members.save();
             if (members.isEmpty()) {
-problem = null; // no member needs the relay, and the next registration tries again
-if (nowNanos - usedNanos > IDLE_NANOS) { stop(); } }
+                problem = null; // no member needs the relay, and the next registration tries again
+                if (nowNanos - usedNanos > IDLE_NANOS) {
+                    stop();
+                }
+            }
         } catch (IOException e) {
             fail(e);
         }

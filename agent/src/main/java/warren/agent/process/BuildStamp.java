@@ -87,9 +87,11 @@ public final class BuildStamp {
     }
 
     /// Notes that no process is serving, so none is outdated.
-void exited() { problem = null; }
+    void exited() {
+        problem = null;
+    }
 
-void replacementFailed(IOException cause) {
+    void replacementFailed(IOException cause) {
         failedNanos = nanoTime.getAsLong();
         problem =
                 ProblemCode.OUTDATED_PROCESS.of(

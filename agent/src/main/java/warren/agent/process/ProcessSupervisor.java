@@ -67,7 +67,8 @@ public final class ProcessSupervisor {
     /// @return false if it needs more time
     public boolean start(Duration timeout) throws IOException {
         cancelReplacement();
-        stamp.exited(); boolean ready = await(timeout);
+        stamp.exited();
+        boolean ready = await(timeout);
         if (ready) {
             stamp.started();
         }

@@ -22,11 +22,12 @@ public final class ServiceSupervisor {
 
     private final Path lock;
     private final Path settings;
-    private final ProcessSupervisor supervisor; private final FreezeWatch freezes;
+    private final ProcessSupervisor supervisor;
+    private final FreezeWatch freezes;
 
-/// The process that held the lock when [#ensure] began. The process may exit at any moment, for
-/// example because its port has changed.
-private Optional<ProcessHandle> holder = Optional.empty();
+    /// The process that held the lock when [#ensure] began. The process may exit at any moment, for
+    /// example because its port has changed.
+    private Optional<ProcessHandle> holder = Optional.empty();
 
     /// @param command the process's subcommand
     /// @param lock the file that it has locked
@@ -35,7 +36,8 @@ private Optional<ProcessHandle> holder = Optional.empty();
             ProcessStarter starter, String command, Path directory, String lock, String settings) {
         this.lock = directory.resolve(lock);
         this.settings = directory.resolve(settings);
-        this.freezes = new FreezeWatch(command, System::nanoTime); this.supervisor =
+        this.freezes = new FreezeWatch(command, System::nanoTime);
+        this.supervisor =
                 new ProcessSupervisor(
                         new BuildStamp(
                                 command,
@@ -61,8 +63,8 @@ private Optional<ProcessHandle> holder = Optional.empty();
     /// @return whether a process is serving
     public boolean ensure() throws IOException {
         holder = findHolder();
-holder.ifPresent(freezes::check);
-if (supervisor.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
+        holder.ifPresent(freezes::check);
+        if (supervisor.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
             return supervisor.start(Duration.ZERO);
         }
         if (supervisor.prepareReplacement()) {
@@ -77,15 +79,20 @@ if (supervisor.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(loc
     }
 
     /// Also empty if the process runs in another PID namespace.
-private Optional<ProcessHandle> findHolder() throws IOException { return Files.exists(lock) ? Processes.lockHolder(lock) : Optional.empty(); }
+    private Optional<ProcessHandle> findHolder() throws IOException {
+        return Files.exists(lock) ? Processes.lockHolder(lock) : Optional.empty();
+    }
 
-private ProcessHandle running() throws IOException { return findHolder().or(() -> holder)
+    private ProcessHandle running() throws IOException {
+        return findHolder()
+                .or(() -> holder)
                 .orElseThrow(
                         () -> new IOException("cannot find the process that has locked " + lock));
     }
 
     /// Why the process is still outdated, or was recently killed; null if neither applies.
     public @Nullable Finding problem() {
-        Finding outdated = Files.exists(settings) ? supervisor.problem() : null; return outdated != null ? outdated : freezes.problem();
+        Finding outdated = Files.exists(settings) ? supervisor.problem() : null;
+        return outdated != null ? outdated : freezes.problem();
     }
 }

@@ -43,7 +43,8 @@ public final class UserspaceTunnel implements Tunnel {
     private final Path socketDirectory;
     private final Path errors;
     private final Duration timeout;
-    private final ProcessSupervisor supervisor; private final FreezeWatch freezes;
+    private final ProcessSupervisor supervisor;
+    private final FreezeWatch freezes;
     private volatile String interfaceName;
 
     /// @param launcher the command that runs Warren, to which a subcommand is appended
@@ -86,7 +87,8 @@ public final class UserspaceTunnel implements Tunnel {
                         errors.resolveSibling(role + ".build"),
                         processes,
                         this::socketIdentity);
-        this.timeout = timeout; this.freezes = new FreezeWatch(role, System::nanoTime);
+        this.timeout = timeout;
+        this.freezes = new FreezeWatch(role, System::nanoTime);
         this.supervisor =
                 new ProcessSupervisor(
                         stamp,
@@ -143,7 +145,8 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public @Nullable Finding replacementProblem() {
-        Finding outdated = supervisor.problem(); return outdated != null ? outdated : freezes.problem();
+        Finding outdated = supervisor.problem();
+        return outdated != null ? outdated : freezes.problem();
     }
 
     @Override
@@ -203,14 +206,25 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public DeviceState state() throws IOException {
-        try { return new UapiClient(socket()).get(); } catch (IOException e) { killIfFrozen(); throw e; }
-}
+        try {
+            return new UapiClient(socket()).get();
+        } catch (IOException e) {
+            killIfFrozen();
+            throw e;
+        }
+    }
 
-/// The interface disappears with the process, and that event leads to a call of [#ensure].
-private void killIfFrozen() {
-Optional<ProcessHandle> stopped = StoppedTunnel.find(interfaceName, socket());
-try { if (stopped.isPresent()) { freezes.await(stopped.get()); } } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
-}
+    /// The interface disappears with the process, and that event leads to a call of [#ensure].
+    private void killIfFrozen() {
+        Optional<ProcessHandle> stopped = StoppedTunnel.find(interfaceName, socket());
+        try {
+            if (stopped.isPresent()) {
+                freezes.await(stopped.get());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
 
     @Override
     public void apply(DeviceConfig change) throws IOException {

@@ -18,11 +18,23 @@ import warren.websocket.ProxySettings;
 /// What joins and running nodes share when they connect to an entry point.
 public final class EntryDialing {
     private static final String IN_FILE = " in " + AgentConfig.FILE + " and restart the agent";
-private static final String SET_PROXY = "; if this host needs an HTTP proxy, set `proxy`" + IN_FILE + ", which does not see your shell's HTTPS_PROXY";
-private static final String RUN_DOCTOR = "run `warren doctor` on the entry point";
+    private static final String SET_PROXY =
+            "; if this host needs an HTTP proxy, set `proxy`"
+                    + IN_FILE
+                    + ", which does not see your shell's HTTPS_PROXY";
+    private static final String RUN_DOCTOR = "run `warren doctor` on the entry point";
 
-/// The failures that an outdated URL can cause.
-private static final Set<Kind> MAYBE_MOVED = Set.of(Kind.UNKNOWN_HOST, Kind.REFUSED, Kind.NO_RESPONSE, Kind.PROXY_UPSTREAM, Kind.CERTIFICATE, Kind.TLS, Kind.REDIRECT, Kind.NOT_FOUND);
+    /// The failures that an outdated URL can cause.
+    private static final Set<Kind> MAYBE_MOVED =
+            Set.of(
+                    Kind.UNKNOWN_HOST,
+                    Kind.REFUSED,
+                    Kind.NO_RESPONSE,
+                    Kind.PROXY_UPSTREAM,
+                    Kind.CERTIFICATE,
+                    Kind.TLS,
+                    Kind.REDIRECT,
+                    Kind.NOT_FOUND);
 
     private EntryDialing() {}
 
@@ -30,52 +42,90 @@ private static final Set<Kind> MAYBE_MOVED = Set.of(Kind.UNKNOWN_HOST, Kind.REFU
         return ProxySettings.of(config.services().proxy(), System.getenv());
     }
 
-/// What to do about failed connections. Only a [DialException] has a specific remedy.
-public static String remedy(List<? extends Throwable> failures) {
-List<String> remedies = kinds(failures).map(EntryDialing::remedy).toList();
-return remedies.isEmpty() ? RUN_DOCTOR : String.join("; ", remedies);
-}
+    /// What to do about failed connections. Only a [DialException] has a specific remedy.
+    public static String remedy(List<? extends Throwable> failures) {
+        List<String> remedies = kinds(failures).map(EntryDialing::remedy).toList();
+        return remedies.isEmpty() ? RUN_DOCTOR : String.join("; ", remedies);
+    }
 
-private static Stream<Kind> kinds(List<? extends Throwable> failures) {
-return failures.stream().filter(DialException.class::isInstance).map(it -> ((DialException) it).kind()).distinct();
-}
+    private static Stream<Kind> kinds(List<? extends Throwable> failures) {
+        return failures.stream()
+                .filter(DialException.class::isInstance)
+                .map(it -> ((DialException) it).kind())
+                .distinct();
+    }
 
-private static String remedy(Kind kind) {
-return switch (kind) {
-case UNKNOWN_HOST -> "check the URL's DNS record and this host's resolver" + SET_PROXY;
-case REFUSED -> "check that the entry point's agent and any reverse proxy are running," + " and that no firewall rejects the port";
-case NO_RESPONSE -> "check that both hosts are online and that firewalls allow the port" + SET_PROXY;
-case PROXY_UNREACHABLE -> "check that the proxy is running, or correct `proxy`" + IN_FILE;
-case PROXY_CREDENTIALS -> "set `proxy = http://USER:PASSWORD@HOST:PORT`" + IN_FILE;
-case PROXY_SCHEME -> "Warren does not support NTLM, Negotiate or Digest, so ask the proxy's" + " administrator to allow Basic authentication or to exempt this host";
-case PROXY_DENIED -> "ask the proxy's administrator to allow CONNECT to that host and port";
-case PROXY_UPSTREAM -> "check that the entry point is running and that its port is open to the proxy";
-case CERTIFICATE -> "the URL must end with `#` and the fingerprint of any untrusted certificate," + " also a reverse proxy's; if this network inspects TLS, add its" + " certificate authority to this host's trust store";
-case TLS -> "check that the URL's port serves HTTPS and that no firewall blocks the site";
-case REDIRECT -> "Warren follows no redirects, so set the entry point's `websocket-url`" + " to the final URL, including any trailing slash";
-case FORBIDDEN -> "allow this host's WebSocket requests, without a login," + " in the reverse proxy or web filter";
-case NOT_FOUND -> "check that the reverse proxy forwards the URL's path to the entry point";
-case BAD_GATEWAY -> "check that the entry point's agent is running, and that the reverse proxy" + " forwards to the address in its `websocket` setting";
-case NO_UPGRADE -> "make the reverse proxy forward the URL's path to the entry point," + " with the Upgrade and Connection headers";
-case INTERRUPTED -> "check that all proxies on the path allow WebSocket";
-};
-}
+    private static String remedy(Kind kind) {
+        return switch (kind) {
+            case UNKNOWN_HOST -> "check the URL's DNS record and this host's resolver" + SET_PROXY;
+            case REFUSED ->
+                    "check that the entry point's agent and any reverse proxy are running,"
+                            + " and that no firewall rejects the port";
+            case NO_RESPONSE ->
+                    "check that both hosts are online and that firewalls allow the port"
+                            + SET_PROXY;
+            case PROXY_UNREACHABLE ->
+                    "check that the proxy is running, or correct `proxy`" + IN_FILE;
+            case PROXY_CREDENTIALS -> "set `proxy = http://USER:PASSWORD@HOST:PORT`" + IN_FILE;
+            case PROXY_SCHEME ->
+                    "Warren does not support NTLM, Negotiate or Digest, so ask the proxy's"
+                            + " administrator to allow Basic authentication or to exempt this host";
+            case PROXY_DENIED ->
+                    "ask the proxy's administrator to allow CONNECT to that host and port";
+            case PROXY_UPSTREAM ->
+                    "check that the entry point is running and that its port is open to the proxy";
+            case CERTIFICATE ->
+                    "the URL must end with `#` and the fingerprint of any untrusted certificate,"
+                            + " also a reverse proxy's; if this network inspects TLS, add its"
+                            + " certificate authority to this host's trust store";
+            case TLS ->
+                    "check that the URL's port serves HTTPS and that no firewall blocks the site";
+            case REDIRECT ->
+                    "Warren follows no redirects, so set the entry point's `websocket-url`"
+                            + " to the final URL, including any trailing slash";
+            case FORBIDDEN ->
+                    "allow this host's WebSocket requests, without a login,"
+                            + " in the reverse proxy or web filter";
+            case NOT_FOUND ->
+                    "check that the reverse proxy forwards the URL's path to the entry point";
+            case BAD_GATEWAY ->
+                    "check that the entry point's agent is running, and that the reverse proxy"
+                            + " forwards to the address in its `websocket` setting";
+            case NO_UPGRADE ->
+                    "make the reverse proxy forward the URL's path to the entry point,"
+                            + " with the Upgrade and Connection headers";
+            case INTERRUPTED -> "check that all proxies on the path allow WebSocket";
+        };
+    }
 
-/// @param failures of each URL that was tried
-static Finding unreachable(String entryPoint, Map<WebSocketUrl, IOException> failures) {
-List<IOException> all = List.copyOf(failures.values());
-String reasons = failures.entrySet().stream().map(it -> it.getKey().location() + " (" + it.getValue().getMessage() + ")").distinct().collect(Collectors.joining(", "));
-String moved = kinds(all).anyMatch(MAYBE_MOVED::contains) ? "; if the URL has changed, repeat `warren join -` with its invitation" : "";
-return ProblemCode.WEBSOCKET_UNREACHABLE.of(subject(entryPoint) + reasons, remedy(all) + moved);
-}
+    /// @param failures of each URL that was tried
+    static Finding unreachable(String entryPoint, Map<WebSocketUrl, IOException> failures) {
+        List<IOException> all = List.copyOf(failures.values());
+        String reasons =
+                failures.entrySet().stream()
+                        .map(it -> it.getKey().location() + " (" + it.getValue().getMessage() + ")")
+                        .distinct()
+                        .collect(Collectors.joining(", "));
+        String moved =
+                kinds(all).anyMatch(MAYBE_MOVED::contains)
+                        ? "; if the URL has changed, repeat `warren join -` with its invitation"
+                        : "";
+        return ProblemCode.WEBSOCKET_UNREACHABLE.of(
+                subject(entryPoint) + reasons, remedy(all) + moved);
+    }
 
-/// Whether the finding reports that the entry point with this name is unreachable.
-public static boolean isAbout(Finding finding, String entryPoint) {
-return finding.cause().startsWith(subject(entryPoint));
-}
+    /// Whether the finding reports that the entry point with this name is unreachable.
+    public static boolean isAbout(Finding finding, String entryPoint) {
+        return finding.cause().startsWith(subject(entryPoint));
+    }
 
-/// Whether the finding reports a failed connection through an HTTP proxy.
-public static boolean involvesProxy(Finding finding) { return ProblemCode.WEBSOCKET_UNREACHABLE.matches(finding) && finding.cause().contains("the proxy "); }
+    /// Whether the finding reports a failed connection through an HTTP proxy.
+    public static boolean involvesProxy(Finding finding) {
+        return ProblemCode.WEBSOCKET_UNREACHABLE.matches(finding)
+                && finding.cause().contains("the proxy ");
+    }
 
-private static String subject(String entryPoint) { return "cannot connect to the entry point " + entryPoint + " at "; }
+    private static String subject(String entryPoint) {
+        return "cannot connect to the entry point " + entryPoint + " at ";
+    }
 }

@@ -83,9 +83,7 @@ final class EntryTester {
                 reasons.put(url, e);
             }
         }
-        failures.put(
-                member.id(),
-                EntryDialing.unreachable(member.name(), reasons));
+        failures.put(member.id(), EntryDialing.unreachable(member.name(), reasons));
         return null;
     }
 

@@ -54,7 +54,7 @@ public final class WebSocketService implements WebSockets {
     private final OwnEntryPoint own;
     private final EntryUrls urls;
     private final EntryTester tester;
-private final Supplier<NftRuleset.Ports> ports;
+    private final Supplier<NftRuleset.Ports> ports;
 
     /// What the file holds; null if there is none.
     private @Nullable Settings saved;
@@ -68,11 +68,13 @@ private final Supplier<NftRuleset.Ports> ports;
             AgentConfig config,
             StateDirectory state,
             GossipLoop gossip,
-            Rejoiner rejoiner, Supplier<NftRuleset.Ports> ports)
+            Rejoiner rejoiner,
+            Supplier<NftRuleset.Ports> ports)
             throws IOException {
         this.host = host;
         this.config = config;
-        this.gossip = gossip; this.ports = ports;
+        this.gossip = gossip;
+        this.ports = ports;
         this.proxies = EntryDialing.proxies(config);
         this.own = new OwnEntryPoint(config, state, gossip);
         this.urls = new EntryUrls(state);
@@ -152,10 +154,17 @@ private final Supplier<NftRuleset.Ports> ports;
                 saved != null
                         ? saved.secret()
                         : new UUID(host.random().nextLong(), host.random().nextLong());
-        NftRuleset.Ports open = ports.get(); var probes = new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
-Settings next =
+        NftRuleset.Ports open = ports.get();
+        var probes = new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
+        Settings next =
                 new Settings(
-                        config.tunnelPort(), RelayOptions.PORT, probes, server, entries, proxies, secret);
+                        config.tunnelPort(),
+                        RelayOptions.PORT,
+                        probes,
+                        server,
+                        entries,
+                        proxies,
+                        secret);
         if (!next.equals(saved) || !Files.exists(directory(config).resolve(Settings.FILE))) {
             next.save(directory(config));
             saved = next;

@@ -27,7 +27,9 @@ final class AccessFuzzTest {
         if (message != null) {
             assertEquals(message, GrantMessage.parse(message.encode()));
         }
-AdmissionMessage admission = AdmissionMessage.parse(datagram);
-if (admission != null) { assertEquals(admission, AdmissionMessage.parse(admission.encode())); }
+        AdmissionMessage admission = AdmissionMessage.parse(datagram);
+        if (admission != null) {
+            assertEquals(admission, AdmissionMessage.parse(admission.encode()));
+        }
     }
 }

@@ -29,10 +29,10 @@ public final class FakeAttacher implements Attacher {
     final Set<Path> taken = new HashSet<>();
     public boolean broken;
     public int aliveChecks;
-public int inspections;
+    public int inspections;
 
-/// By container name.
-public final Map<String, LinkFault> faults = new HashMap<>();
+    /// By container name.
+    public final Map<String, LinkFault> faults = new HashMap<>();
 
     public Runnable onUnplug = () -> {};
     private final @Nullable FakeKernel kernel;
@@ -136,12 +136,12 @@ public final Map<String, LinkFault> faults = new HashMap<>();
     }
 
     @Override
-public @Nullable LinkFault fault(Container container, IpPrefix network) {
-inspections++;
-return faults.get(container.name());
-}
+    public @Nullable LinkFault fault(Container container, IpPrefix network) {
+        inspections++;
+        return faults.get(container.name());
+    }
 
-@Override
+    @Override
     public void resize(Container container, int mtu) {}
 
     @Override

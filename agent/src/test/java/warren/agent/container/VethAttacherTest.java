@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.container;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.process.Tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -17,6 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.process.Tool;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.AssignedAddress;
@@ -169,7 +169,9 @@ class VethAttacherTest {
     }
 
     @ParameterizedTest
-@CsvSource(textBlock = """
+    @CsvSource(
+            textBlock =
+                    """
     DELETED, ip link delete eth0
     DOWN, ip link set eth0 down
     NO_ROUTE, ip link set eth0 down; ip link set eth0 up
@@ -183,17 +185,28 @@ class VethAttacherTest {
     , ip route flush dev eth0; ip route add 10.100.4.0/24 via 169.254.1.1 dev eth0 onlink table 9; ip rule add from 10.100.0.2 table 9
     , echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6
     """)
-void findsOnlyChangesThatCutAContainerOff(LinkFault expected, String script) throws IOException {
- try (var host = NetworkNamespace.createUnnamed(); var inside = NetworkNamespace.createUnnamed(); var attacher = host.run(VethAttacher::open)) {
-  Container container = container(inside, inside.id());
-  attacher.attach(container, IPV6, NETWORK, 1420);
-  Tool.run("", "nsenter", "--net=" + host.path(), "ip", "link", "set", container.hostInterface(), "up");
-  Tool.run("", "nsenter", "--net=" + inside.path(), "sh", "-ec", script);
-  assertEquals(expected, attacher.fault(container, NETWORK.getFirst()));
- }
-}
+    void findsOnlyChangesThatCutAContainerOff(LinkFault expected, String script)
+            throws IOException {
+        try (var host = NetworkNamespace.createUnnamed();
+                var inside = NetworkNamespace.createUnnamed();
+                var attacher = host.run(VethAttacher::open)) {
+            Container container = container(inside, inside.id());
+            attacher.attach(container, IPV6, NETWORK, 1420);
+            Tool.run(
+                    "",
+                    "nsenter",
+                    "--net=" + host.path(),
+                    "ip",
+                    "link",
+                    "set",
+                    container.hostInterface(),
+                    "up");
+            Tool.run("", "nsenter", "--net=" + inside.path(), "sh", "-ec", script);
+            assertEquals(expected, attacher.fault(container, NETWORK.getFirst()));
+        }
+    }
 
-private static void plugTwo(
+    private static void plugTwo(
             VethAttacher attacher, NetworkNamespace inside, boolean separateFirst)
             throws IOException {
         var separate =

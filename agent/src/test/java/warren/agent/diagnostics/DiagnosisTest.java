@@ -49,7 +49,8 @@ class DiagnosisTest {
                                                         TARGET,
                                                         "/run/netns/web",
                                                         !state.equals("down"),
-                                                        state.equals("up"), null))
+                                                        state.equals("up"),
+                                                        null))
                                 .toList(),
                         List.of());
         return new PathSide(name, clock, 1L, checks.steps(), checks.findings());

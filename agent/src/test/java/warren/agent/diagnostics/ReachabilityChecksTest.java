@@ -15,17 +15,36 @@ import warren.websocket.DialException.Kind;
 
 /// Which failed connections to this node make `doctor` fail.
 final class ReachabilityChecksTest {
-@ParameterizedTest @CsvSource({"BAD, false, BAD", "UNKNOWN, false, BAD", "GOOD, false, UNKNOWN", "BAD, true, UNKNOWN"})
-void aFailureAtTheJoinPortCountsOnlyWithoutAnotherExplanation(Step.State other, boolean restricted, Step.State expected) {
-List<Step> attempts = List.of(Step.bad("d", "TCP", "open that port"), new Step("b", "TCP", other, ""));
-assertEquals(expected, JoinPortCheck.interpret("a", attempts, restricted).getFirst().state());
-}
+    @ParameterizedTest
+    @CsvSource({
+        "BAD, false, BAD",
+        "UNKNOWN, false, BAD",
+        "GOOD, false, UNKNOWN",
+        "BAD, true, UNKNOWN"
+    })
+    void aFailureAtTheJoinPortCountsOnlyWithoutAnotherExplanation(
+            Step.State other, boolean restricted, Step.State expected) {
+        List<Step> attempts =
+                List.of(Step.bad("d", "TCP", "open that port"), new Step("b", "TCP", other, ""));
+        assertEquals(
+                expected, JoinPortCheck.interpret("a", attempts, restricted).getFirst().state());
+    }
 
-@ParameterizedTest @CsvSource({"NO_UPGRADE, BAD, Upgrade and Connection headers", "REDIRECT, BAD, final URL", "REFUSED, UNKNOWN, are running", "CERTIFICATE, UNKNOWN, fingerprint", "PROXY_SCHEME, UNKNOWN, NTLM"})
-void aFailureAtTheOwnUrlCountsOnlyIfOthersWouldSeeIt(Kind kind, Step.State expected, String remedy) {
-CheckResult result = EntryPointCheck.failed(WebSocketUrl.parse("wss://a.example"), new DialException(kind, "failed"));
-Step step = Steps.of("a", result).getFirst();
-assertEquals(expected, step.state());
-assertTrue(step.text().contains(remedy), step.text());
-}
+    @ParameterizedTest
+    @CsvSource({
+        "NO_UPGRADE, BAD, Upgrade and Connection headers",
+        "REDIRECT, BAD, final URL",
+        "REFUSED, UNKNOWN, are running",
+        "CERTIFICATE, UNKNOWN, fingerprint",
+        "PROXY_SCHEME, UNKNOWN, NTLM"
+    })
+    void aFailureAtTheOwnUrlCountsOnlyIfOthersWouldSeeIt(
+            Kind kind, Step.State expected, String remedy) {
+        CheckResult result =
+                EntryPointCheck.failed(
+                        WebSocketUrl.parse("wss://a.example"), new DialException(kind, "failed"));
+        Step step = Steps.of("a", result).getFirst();
+        assertEquals(expected, step.state());
+        assertTrue(step.text().contains(remedy), step.text());
+    }
 }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.host;
 
-import java.util.concurrent.Semaphore;
-import java.util.ArrayList;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -109,35 +109,37 @@ class LoopTest {
     }
 
     @Test
-void workThatTimesOutInTheQueueRunsOnlyIfItIsCleanup() throws IOException {
-start(now -> now + LONG_NANOS);
-Semaphore stall = new Semaphore(0);
-List<String> ran = new ArrayList<>();
-loop.offer(stall::acquireUninterruptibly);
+    void workThatTimesOutInTheQueueRunsOnlyIfItIsCleanup() throws IOException {
+        start(now -> now + LONG_NANOS);
+        Semaphore stall = new Semaphore(0);
+        List<String> ran = new ArrayList<>();
+        loop.offer(stall::acquireUninterruptibly);
 
-assertThrows(IOException.class, () -> loop.call(() -> ran.add("change"), Duration.ZERO));
-assertThrows(IOException.class, () -> loop.callEvenIfLate(() -> ran.add("cleanup"), Duration.ZERO));
-stall.release();
+        assertThrows(IOException.class, () -> loop.call(() -> ran.add("change"), Duration.ZERO));
+        assertThrows(
+                IOException.class,
+                () -> loop.callEvenIfLate(() -> ran.add("cleanup"), Duration.ZERO));
+        stall.release();
 
-assertEquals(List.of("cleanup"), loop.call(() -> ran, TIMEOUT));
-}
+        assertEquals(List.of("cleanup"), loop.call(() -> ran, TIMEOUT));
+    }
 
-@Test
-void workThatHasStartedIsNotReportedAsCancelled() {
-start(now -> now + LONG_NANOS);
-Semaphore stall = new Semaphore(0);
-Loop.Task work = stall::acquireUninterruptibly;
-var call = new PendingCall<>("loop", work.asWork());
-loop.offer(call);
-Eventually.holds("the work has started", stall::hasQueuedThreads);
+    @Test
+    void workThatHasStartedIsNotReportedAsCancelled() {
+        start(now -> now + LONG_NANOS);
+        Semaphore stall = new Semaphore(0);
+        Loop.Task work = stall::acquireUninterruptibly;
+        var call = new PendingCall<>("loop", work.asWork());
+        loop.offer(call);
+        Eventually.holds("the work has started", stall::hasQueuedThreads);
 
-IOException e = assertThrows(IOException.class, () -> call.awaitOrCancel(Duration.ZERO));
-stall.release();
+        IOException e = assertThrows(IOException.class, () -> call.awaitOrCancel(Duration.ZERO));
+        stall.release();
 
-assertTrue(e.getMessage().endsWith("may still take effect"), e.getMessage());
-}
+        assertTrue(e.getMessage().endsWith("may still take effect"), e.getMessage());
+    }
 
-@Test
+    @Test
     void workOnTheLoopMayCallTheLoop() throws IOException {
         start(now -> now + LONG_NANOS);
         assertEquals(7, loop.call(() -> loop.call(() -> 7, TIMEOUT), TIMEOUT));

@@ -29,11 +29,17 @@ public record MemoryDns(DnsHandler handler) implements DnsListeners {
         return List.of();
     }
 
-    @Override public int devicePort() { return 53; }
+    @Override
+    public int devicePort() {
+        return 53;
+    }
 
-@Override public String deviceProblem() { return null; }
+    @Override
+    public String deviceProblem() {
+        return null;
+    }
 
-@Override
+    @Override
     public byte[] queryFrom(Container container, DnsQuery query) {
         return handler.answer(query, List.of(container.address()), MemoryDns::noUpstream).join();
     }

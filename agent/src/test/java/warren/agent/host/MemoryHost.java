@@ -60,7 +60,8 @@ public final class MemoryHost implements Host {
     private long skewSeconds;
 
     private @Nullable JoinHandler joinHandler;
-    private boolean losesWelcomes; private boolean relayPortTaken;
+    private boolean losesWelcomes;
+    private boolean relayPortTaken;
     private boolean dropsPings;
     private boolean portTaken;
     private boolean portCheckFails;
@@ -149,11 +150,12 @@ public final class MemoryHost implements Host {
         loops.get(loop).stall(stalled);
     }
 
-/// Lets a number of calls to a loop succeed, and makes all later calls time out.
-///
-/// @param started whether the work of the first call that times out still runs
-public void timeOutAfter(String loop, long calls, boolean started) {
-loops.get(loop).timeOutAfter(calls, started); }
+    /// Lets a number of calls to a loop succeed, and makes all later calls time out.
+    ///
+    /// @param started whether the work of the first call that times out still runs
+    public void timeOutAfter(String loop, long calls, boolean started) {
+        loops.get(loop).timeOutAfter(calls, started);
+    }
 
     @Override
     public RandomGenerator random() {
@@ -320,9 +322,16 @@ loops.get(loop).timeOutAfter(calls, started); }
     }
 
     @Override
-    public boolean relay(Path directory) throws IOException { if (relayPortTaken) { throw new IOException("Address already in use"); } return true; }
+    public boolean relay(Path directory) throws IOException {
+        if (relayPortTaken) {
+            throw new IOException("Address already in use");
+        }
+        return true;
+    }
 
-public void takeRelayPort() { relayPortTaken = true; }
+    public void takeRelayPort() {
+        relayPortTaken = true;
+    }
 
     @Override
     public boolean webSocket(Path directory) {

@@ -19,11 +19,11 @@ final class SteppedLoop implements Loop {
     private boolean stalled;
     private long dueNanos;
 
-/// How many more calls succeed before all of them time out.
-private long callsInTime = Long.MAX_VALUE;
+    /// How many more calls succeed before all of them time out.
+    private long callsInTime = Long.MAX_VALUE;
 
-/// Whether the work of the next call that times out has started, and so still runs.
-private boolean lateCallStarted;
+    /// Whether the work of the next call that times out has started, and so still runs.
+    private boolean lateCallStarted;
 
     /// The time of the next planned step. Steps planned for another time do nothing.
     private long plannedNanos = Long.MAX_VALUE;
@@ -52,9 +52,11 @@ private boolean lateCallStarted;
     }
 
     void timeOutAfter(long calls, boolean started) {
-callsInTime = calls; lateCallStarted = started; }
+        callsInTime = calls;
+        lateCallStarted = started;
+    }
 
-void stall(boolean now) {
+    void stall(boolean now) {
         stalled = now;
         plan();
     }
@@ -80,13 +82,15 @@ void stall(boolean now) {
 
     @Override
     public <T> T call(Work<T> work, Duration timeout) throws IOException {
-return callNow(work, lateCallStarted); }
+        return callNow(work, lateCallStarted);
+    }
 
-@Override
-public <T> T callEvenIfLate(Work<T> work, Duration timeout) throws IOException {
-return callNow(work, true); }
+    @Override
+    public <T> T callEvenIfLate(Work<T> work, Duration timeout) throws IOException {
+        return callNow(work, true);
+    }
 
-private <T> T callNow(Work<T> work, boolean runsIfLate) throws IOException {
+    private <T> T callNow(Work<T> work, boolean runsIfLate) throws IOException {
         if (stalled) {
             throw new AssertionError("waits for a stalled loop");
         }
@@ -97,11 +101,13 @@ private <T> T callNow(Work<T> work, boolean runsIfLate) throws IOException {
             return work.run();
         }
         if (callsInTime-- <= 0) {
-lateCallStarted = false;
-if (runsIfLate) { offer(work::run); }
-throw new IOException("the loop did not respond in time");
-}
-drain();
+            lateCallStarted = false;
+            if (runsIfLate) {
+                offer(work::run);
+            }
+            throw new IOException("the loop did not respond in time");
+        }
+        drain();
         busy = true;
         try {
             return work.run();

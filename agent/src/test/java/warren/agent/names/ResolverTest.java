@@ -156,11 +156,11 @@ class ResolverTest implements Resolver.Directory {
     }
 
     @Override
-public CompletableFuture<?> admission(List<IpAddress> client, IpAddress target) {
-throw new AssertionError(target + " has no access rule");
-}
+    public CompletableFuture<?> admission(List<IpAddress> client, IpAddress target) {
+        throw new AssertionError(target + " has no access rule");
+    }
 
-private CompletableFuture<String> send(String client, String name, String type) {
+    private CompletableFuture<String> send(String client, String name, String type) {
         return new Resolver(new Zone(TestNodes.DESCRIPTOR, ipv6, random), this, maxDelay)
                 .answer(
                         DnsQuery.parse(Dns.query(name, type), false),

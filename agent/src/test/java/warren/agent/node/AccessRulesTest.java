@@ -106,10 +106,10 @@ class AccessRulesTest {
         Agent c = agents.join("c", a);
         pass(10);
         a.kill();
-pass(60);
-c.daemon().node().forget(new NodeRequest("a"));
+        pass(60);
+        c.daemon().node().forget(new NodeRequest("a"));
 
-MemoryContainer guest = reuse(c);
+        MemoryContainer guest = reuse(c);
         pass(5);
 
         assertEquals(c.host().tunnel().publicKey(), b.host().tunnel().route(web.address()));

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.kernel.Change;
-import warren.linux.route.AssignedAddress;
-import warren.control.WhyRequest;
-import warren.net.Endpoint;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -29,11 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.api.DeviceApi;
 import warren.agent.device.Devices;
 import warren.agent.dns.DnsQuery;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryDns;
+import warren.agent.kernel.Change;
 import warren.agent.names.Dns;
 import warren.agent.node.Agents.Agent;
 import warren.agent.tunnel.FakeTunnel;
@@ -47,6 +44,9 @@ import warren.control.LeaveRequest;
 import warren.control.NetworkRequest;
 import warren.control.NewDevice;
 import warren.control.RefusedException;
+import warren.control.WhyRequest;
+import warren.linux.route.AssignedAddress;
+import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -178,50 +178,56 @@ class DevicesTest {
     }
 
     /// Linux lists the newest address first.
-@Test
-void aStableIpv6AddressIsChosenForDevicesAndEntryPoints() throws IOException {
-var kernel = gateway.host().kernel();
-var link = kernel.link("eth0");
-kernel.snapshot().addresses().stream().filter(it -> it.link() == link.index()).forEach(it -> kernel.apply(new Change.DeleteAddress(it)));
-kernel.assign(link, "192.168.1.5/24");
-kernel.assign(link, "2001:db8::1/64", AssignedAddress.Flag.SECONDARY);
-kernel.assign(link, "2001:db8::2/64", AssignedAddress.Flag.DEPRECATED);
-kernel.assign(link, "2001:db8::3/64", AssignedAddress.Flag.MANAGETEMPADDR);
-db.powerOff(); // or it would report the former IPv4 address
-gateway.configure("websocket = 443\n");
-agents.pass(Duration.ofSeconds(15));
+    @Test
+    void aStableIpv6AddressIsChosenForDevicesAndEntryPoints() throws IOException {
+        var kernel = gateway.host().kernel();
+        var link = kernel.link("eth0");
+        kernel.snapshot().addresses().stream()
+                .filter(it -> it.link() == link.index())
+                .forEach(it -> kernel.apply(new Change.DeleteAddress(it)));
+        kernel.assign(link, "192.168.1.5/24");
+        kernel.assign(link, "2001:db8::1/64", AssignedAddress.Flag.SECONDARY);
+        kernel.assign(link, "2001:db8::2/64", AssignedAddress.Flag.DEPRECATED);
+        kernel.assign(link, "2001:db8::3/64", AssignedAddress.Flag.MANAGETEMPADDR);
+        db.powerOff(); // or it would report the former IPv4 address
+        gateway.configure("websocket = 443\n");
+        agents.pass(Duration.ofSeconds(15));
 
-NewDevice added = api().add(named("laptop"));
+        NewDevice added = api().add(named("laptop"));
 
-assertEquals("[2001:db8::3]:51823", field(added, "Endpoint"));
-assertTrue(added.warnings().toString().contains("IPv4-only"), added.warnings()::toString);
-String url = String.valueOf(gateway.saved().own().entryPoint());
-assertTrue(url.contains("[2001:db8::3]"), url);
-}
+        assertEquals("[2001:db8::3]:51823", field(added, "Endpoint"));
+        assertTrue(added.warnings().toString().contains("IPv4-only"), added.warnings()::toString);
+        String url = String.valueOf(gateway.saved().own().entryPoint());
+        assertTrue(url.contains("[2001:db8::3]"), url);
+    }
 
-@Test
-void anEndpointAtAnotherPortOfWarrenGetsAWarning() throws IOException {
-gateway.configure("websocket = 443\n");
-String own = gateway.host().address() + ":";
+    @Test
+    void anEndpointAtAnotherPortOfWarrenGetsAWarning() throws IOException {
+        gateway.configure("websocket = 443\n");
+        String own = gateway.host().address() + ":";
 
-for (int port : List.of(51820, 51821, 51822, 4789, 443, 51823, 4000)) {
-var request = new DeviceRequest("at-" + port, null, null, own + port, false, null);
-String warnings = api().add(request).warnings().toString();
-assertEquals(port != 51823 && port != 4000, warnings.contains(own + 51823), port + ": " + warnings);
-} }
+        for (int port : List.of(51820, 51821, 51822, 4789, 443, 51823, 4000)) {
+            var request = new DeviceRequest("at-" + port, null, null, own + port, false, null);
+            String warnings = api().add(request).warnings().toString();
+            assertEquals(
+                    port != 51823 && port != 4000,
+                    warnings.contains(own + 51823),
+                    port + ": " + warnings);
+        }
+    }
 
-@Test
-void aNetworkNameMayHaveAnyCase() throws IOException {
-gateway.daemon().node().networks().create(new NetworkRequest("backend", null, false));
+    @Test
+    void aNetworkNameMayHaveAnyCase() throws IOException {
+        gateway.daemon().node().networks().create(new NetworkRequest("backend", null, false));
 
-NewDevice one = api().add(new DeviceRequest("one", "Backend", null, null, false, null));
-NewDevice two = api().add(new DeviceRequest("two", "WARREN", null, null, false, null));
+        NewDevice one = api().add(new DeviceRequest("one", "Backend", null, null, false, null));
+        NewDevice two = api().add(new DeviceRequest("two", "WARREN", null, null, false, null));
 
-assertEquals("backend", one.device().network());
-assertEquals("warren", two.device().network());
-}
+        assertEquals("backend", one.device().network());
+        assertEquals("warren", two.device().network());
+    }
 
-static Stream<Arguments> mistakes() {
+    static Stream<Arguments> mistakes() {
         return Stream.of(
                 Arguments.of(named("FIRST"), "already has a device named first"),
                 Arguments.of(named("other"), "already named other"),
@@ -293,27 +299,33 @@ static Stream<Arguments> mistakes() {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void nothingRemainsWhicheverStepTimesOut(boolean started) throws IOException {
-String before = everything();
-int calls = 0;
-for (; !addsWithin(calls, started); calls++) {
-agents.pass(Duration.ofSeconds(1));
-assertEquals(before, everything(), "timeout after " + calls + " calls");
-}
+    @ValueSource(booleans = {false, true})
+    void nothingRemainsWhicheverStepTimesOut(boolean started) throws IOException {
+        String before = everything();
+        int calls = 0;
+        for (; !addsWithin(calls, started); calls++) {
+            agents.pass(Duration.ofSeconds(1));
+            assertEquals(before, everything(), "timeout after " + calls + " calls");
+        }
 
-assertNotEquals(0, calls);
-assertEquals(List.of("laptop"), names());
-}
+        assertNotEquals(0, calls);
+        assertEquals(List.of("laptop"), names());
+    }
 
-private boolean addsWithin(int calls, boolean started) {
-gateway.host().timeOutAfter("reconcile", calls, started);
-try { api().add(named("laptop")); return true; }
-catch (IOException e) { assertTrue(e.getMessage().contains("in time"), e.getMessage()); return false; }
-finally { gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false); }
-}
+    private boolean addsWithin(int calls, boolean started) {
+        gateway.host().timeOutAfter("reconcile", calls, started);
+        try {
+            api().add(named("laptop"));
+            return true;
+        } catch (IOException e) {
+            assertTrue(e.getMessage().contains("in time"), e.getMessage());
+            return false;
+        } finally {
+            gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false);
+        }
+    }
 
-@Test
+    @Test
     void warrensOwnPortsAreRefused() throws IOException {
         gateway.configure("port = 51823\n");
 
@@ -356,47 +368,54 @@ finally { gateway.host().timeOutAfter("reconcile", Long.MAX_VALUE, false); }
     }
 
     private Endpoint connectFrom(String address) {
-Endpoint endpoint = Endpoint.of(IpAddress.parse(address), 4000);
-tunnel().roam(PublicKey.ofBase64(KEY), endpoint, gateway.host().instant());
-agents.pass(Duration.ofSeconds(31));
-return endpoint; }
+        Endpoint endpoint = Endpoint.of(IpAddress.parse(address), 4000);
+        tunnel().roam(PublicKey.ofBase64(KEY), endpoint, gateway.host().instant());
+        agents.pass(Duration.ofSeconds(31));
+        return endpoint;
+    }
 
-private void reboot() throws IOException { gateway.powerOff(); tunnel().remove(); restart(); }
+    private void reboot() throws IOException {
+        gateway.powerOff();
+        tunnel().remove();
+        restart();
+    }
 
-private boolean startsHandshakes() throws IOException { return tunnel().state().peers().getFirst().persistentKeepalive() != 0; }
+    private boolean startsHandshakes() throws IOException {
+        return tunnel().state().peers().getFirst().persistentKeepalive() != 0;
+    }
 
-@Test
-void afterARebootTheGatewayContactsTheLastEndpointUntilTheDeviceAnswers() throws IOException {
-api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
-assertFalse(startsHandshakes());
-connectFrom("198.51.100.7");
-Endpoint last = connectFrom("2001:db8::7");
+    @Test
+    void afterARebootTheGatewayContactsTheLastEndpointUntilTheDeviceAnswers() throws IOException {
+        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        assertFalse(startsHandshakes());
+        connectFrom("198.51.100.7");
+        Endpoint last = connectFrom("2001:db8::7");
 
-reboot();
-assertEquals(last, tunnel().endpoint(PublicKey.ofBase64(KEY)));
-assertTrue(startsHandshakes());
+        reboot();
+        assertEquals(last, tunnel().endpoint(PublicKey.ofBase64(KEY)));
+        assertTrue(startsHandshakes());
 
-Endpoint moved = connectFrom("198.51.100.8");
-assertEquals(moved, tunnel().endpoint(PublicKey.ofBase64(KEY)));
-assertFalse(startsHandshakes());
-api().remove(new DeviceRef("laptop"));
-assertFalse(Files.exists(gateway.file("device-endpoints")));
-}
+        Endpoint moved = connectFrom("198.51.100.8");
+        assertEquals(moved, tunnel().endpoint(PublicKey.ofBase64(KEY)));
+        assertFalse(startsHandshakes());
+        api().remove(new DeviceRef("laptop"));
+        assertFalse(Files.exists(gateway.file("device-endpoints")));
+    }
 
-@Test
-void theGatewayGivesUpOnASilentDeviceAndWhyNamesTheRestart() throws IOException {
-api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
-Endpoint last = connectFrom("198.51.100.7");
+    @Test
+    void theGatewayGivesUpOnASilentDeviceAndWhyNamesTheRestart() throws IOException {
+        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        Endpoint last = connectFrom("198.51.100.7");
 
-reboot();
-agents.pass(Duration.ofMinutes(4));
+        reboot();
+        agents.pass(Duration.ofMinutes(4));
 
-assertFalse(startsHandshakes());
-String verdict = gateway.daemon().node().why(new WhyRequest(null, "laptop")).verdict();
-assertTrue(verdict.contains("restarted; it last connected from " + last), verdict);
-}
+        assertFalse(startsHandshakes());
+        String verdict = gateway.daemon().node().why(new WhyRequest(null, "laptop")).verdict();
+        assertTrue(verdict.contains("restarted; it last connected from " + last), verdict);
+    }
 
-@Test
+    @Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
         api().add(new DeviceRequest("short", null, null, null, false, 60L));
         api().add(new DeviceRequest("long", null, null, null, false, 600L));

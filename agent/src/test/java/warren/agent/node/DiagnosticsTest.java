@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.container.LinkFault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.container.LinkFault;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryHost;
 import warren.agent.kernel.Conntrack;
@@ -90,26 +90,26 @@ class DiagnosticsTest {
     }
 
     @Test
-void aFaultInsideAContainerIsReportedOnlyForThatContainer() throws IOException {
- MemoryContainer.start(b, "broken", null, null);
- assertEquals(List.of(), b.daemon().status().problems());
- int inspections = b.host().containers().inspections;
- assertEquals(List.of(), b.daemon().status().problems());
- b.host().containers().faults.put("broken", LinkFault.NO_ROUTE);
- agents.pass(Duration.ofSeconds(25));
- assertEquals(inspections, b.host().containers().inspections, "cached, and then idle");
+    void aFaultInsideAContainerIsReportedOnlyForThatContainer() throws IOException {
+        MemoryContainer.start(b, "broken", null, null);
+        assertEquals(List.of(), b.daemon().status().problems());
+        int inspections = b.host().containers().inspections;
+        assertEquals(List.of(), b.daemon().status().problems());
+        b.host().containers().faults.put("broken", LinkFault.NO_ROUTE);
+        agents.pass(Duration.ofSeconds(25));
+        assertEquals(inspections, b.host().containers().inspections, "cached, and then idle");
 
- String problems = b.daemon().status().problems().toString();
- assertTrue(problems.matches(".*container broken .* has no route.*"), problems);
- for (Agents.Agent from : List.of(a, b)) {
-  Explanation other = why(from, null, b.container().toString());
-  assertTrue(other.good() && !other.verdict().contains("broken"), other::toString);
- }
- b.host().containers().faults.clear();
- assertEquals(List.of(), b.daemon().status().problems());
-}
+        String problems = b.daemon().status().problems().toString();
+        assertTrue(problems.matches(".*container broken .* has no route.*"), problems);
+        for (Agents.Agent from : List.of(a, b)) {
+            Explanation other = why(from, null, b.container().toString());
+            assertTrue(other.good() && !other.verdict().contains("broken"), other::toString);
+        }
+        b.host().containers().faults.clear();
+        assertEquals(List.of(), b.daemon().status().problems());
+    }
 
-@Test
+    @Test
     void acceptsOtherSpellingsOfNames() throws IOException {
         for (String name : List.of("B", "b.warren.internal", "“B.Warren.Internal.”")) {
             String verdict = why(c, "a.", name).verdict();

@@ -130,7 +130,7 @@ class EntryPointTest {
         String with = member.daemon().status().problems().toString();
         assertTrue(with.contains("cannot connect to the entry point entry at wss://"), with);
         assertEquals(1, member.daemon().status().problems().size(), with);
-assertFalse(with.contains("set `websocket = 443`"), with);
+        assertFalse(with.contains("set `websocket = 443`"), with);
         assertFalse(Files.exists(runtime(member)));
     }
 
@@ -208,9 +208,15 @@ assertFalse(with.contains("set `websocket = 443`"), with);
         assertTrue(refused.getMessage().contains("invalid --via"), refused.getMessage());
     }
 
-@ParameterizedTest @CsvSource({"'', GOOD", "websocket-url = wss://a.example, UNKNOWN"})
-void doctorDialsTheNodesOwnUrl(String setting, Step.State state) throws IOException {
-configure("websocket = 443\n" + setting);
-assertEquals(List.of(state), entry.daemon().node().doctor().steps().stream().filter(it -> it.about().equals("entry point")).map(Step::state).toList());
-}
+    @ParameterizedTest
+    @CsvSource({"'', GOOD", "websocket-url = wss://a.example, UNKNOWN"})
+    void doctorDialsTheNodesOwnUrl(String setting, Step.State state) throws IOException {
+        configure("websocket = 443\n" + setting);
+        assertEquals(
+                List.of(state),
+                entry.daemon().node().doctor().steps().stream()
+                        .filter(it -> it.about().equals("entry point"))
+                        .map(Step::state)
+                        .toList());
+    }
 }

@@ -287,7 +287,8 @@ final class InvitationsTest {
                         first.host(), StateDirectory.open(directory.resolve("first")), invitation);
         List<JoinAddress> seeds = JoinAddress.tcp(invitation.seeds());
         issuer.host()
-                .onListen(() -> assertDoesNotThrow(() -> redeemer.redeem(seeds, _ -> "", _ -> null)));
+                .onListen(
+                        () -> assertDoesNotThrow(() -> redeemer.redeem(seeds, _ -> "", _ -> null)));
         issuer.restart();
         assertEquals("used", api().list().getLast().state());
     }

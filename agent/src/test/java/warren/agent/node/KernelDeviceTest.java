@@ -47,12 +47,15 @@ class KernelDeviceTest {
             assertTrue(gateway.machine().sh("ip -d link show wrdev").contains("wireguard"));
             assertTrue(gateway.ask(ControlClient::devices).getFirst().rxBytes() > 0);
 
-// Without keepalives or unanswered data, the laptop never starts a handshake.
-laptop.machine().sh("wg set warren peer $(wg show warren peers) persistent-keepalive 0");
-gateway.stopAgent("TERM");
-gateway.machine().sh("ip link delete wrdev");
-gateway.startAgent();
-gateway.await("the gateway reconnects", agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
+            // Without keepalives or unanswered data, the laptop never starts a handshake.
+            laptop.machine()
+                    .sh("wg set warren peer $(wg show warren peers) persistent-keepalive 0");
+            gateway.stopAgent("TERM");
+            gateway.machine().sh("ip link delete wrdev");
+            gateway.startAgent();
+            gateway.await(
+                    "the gateway reconnects",
+                    agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
 
             String address = other.ask(ControlClient::status).containers().getFirst().address();
 

@@ -201,8 +201,9 @@ class LostStateTest {
             case "docker", "cni", "allow-overlap", "migrating" -> Files.createFile(a.file(name));
             case "evictions", "pending-join" -> Files.writeString(a.file(name), "obsolete");
             case "leases.json" -> Files.writeString(a.file(name), "{\"10.100.0.9\":\"web\"}");
-            case "device-endpoints" -> Files.writeString(a.file(name), "A".repeat(43) + "= 192.0.2.1:4000\n");
-case "entry-points" ->
+            case "device-endpoints" ->
+                    Files.writeString(a.file(name), "A".repeat(43) + "= 192.0.2.1:4000\n");
+            case "entry-points" ->
                     Files.writeString(a.file(name), b.saved().own().id() + " wss://b.example\n");
             case "flat-overlay" -> Files.writeString(a.file(name), cluster + "\n");
             case "key-owners" ->

@@ -64,21 +64,21 @@ class StalledLoopsTest {
     }
 
     /// Engines do not repeat these requests.
-@Test
-void cleanupThatTimesOutStillHappens() throws IOException {
-Attachments attachments = a.daemon().running().components().attachments;
-var _ = attachments.reserve("held", null);
+    @Test
+    void cleanupThatTimesOutStillHappens() throws IOException {
+        Attachments attachments = a.daemon().running().components().attachments;
+        var _ = attachments.reserve("held", null);
 
-a.host().timeOutAfter("reconcile", 0, false);
-assertThrows(IOException.class, () -> attachments.release("held"));
-assertThrows(IOException.class, () -> attachments.detachLink("a"));
-a.host().timeOutAfter("reconcile", Long.MAX_VALUE, false);
-agents.pass(Duration.ofSeconds(1));
+        a.host().timeOutAfter("reconcile", 0, false);
+        assertThrows(IOException.class, () -> attachments.release("held"));
+        assertThrows(IOException.class, () -> attachments.detachLink("a"));
+        a.host().timeOutAfter("reconcile", Long.MAX_VALUE, false);
+        agents.pass(Duration.ofSeconds(1));
 
-assertEquals(Map.of(), attachments.reserved());
-}
+        assertEquals(Map.of(), attachments.reserved());
+    }
 
-@Test
+    @Test
     void aNameReachesOtherNodesDuringAPass() throws IOException {
         Attachments attachments = a.daemon().running().components().attachments;
         stall(true, "reconcile");

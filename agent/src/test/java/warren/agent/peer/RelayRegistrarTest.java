@@ -146,14 +146,15 @@ class RelayRegistrarTest {
         assertEquals(List.of(), listed());
     }
 
-@Test void aFailureClearsWhenNoMemberNeedsTheRelay() {
-host.takeRelayPort();
-assertFalse(admit(A, HERE));
-desk.update(peers(A));
-assertNotNull(desk.problem());
+    @Test
+    void aFailureClearsWhenNoMemberNeedsTheRelay() {
+        host.takeRelayPort();
+        assertFalse(admit(A, HERE));
+        desk.update(peers(A));
+        assertNotNull(desk.problem());
 
-network.pass(Duration.ofMinutes(3));
-desk.update(peers(A));
-assertNull(desk.problem());
-}
+        network.pass(Duration.ofMinutes(3));
+        desk.update(peers(A));
+        assertNull(desk.problem());
+    }
 }

@@ -71,8 +71,14 @@ class ServiceSupervisorTest {
                     () -> !old.isAlive() || (working.ensure() && !old.isAlive()));
             assertNull(working.problem());
 
-assertThrows(IOException.class, () -> { while (!broken.ensure()) { Thread.sleep(10); } });
-assertNull(broken.problem(), "a process that has exited is not outdated");
+            assertThrows(
+                    IOException.class,
+                    () -> {
+                        while (!broken.ensure()) {
+                            Thread.sleep(10);
+                        }
+                    });
+            assertNull(broken.problem(), "a process that has exited is not outdated");
         } finally {
             old.destroyForcibly();
         }

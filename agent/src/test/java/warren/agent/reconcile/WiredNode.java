@@ -313,7 +313,9 @@ final class WiredNode implements AutoCloseable {
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         List.of(),
-                        0, () -> 53, new AccessControl(
+                        0,
+                        () -> 53,
+                        new AccessControl(
                                 StateDirectory.open(directory),
                                 RuntimeBackup.in(directory),
                                 SELF.id(),

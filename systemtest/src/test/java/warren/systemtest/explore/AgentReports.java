@@ -14,11 +14,13 @@ record AgentReports(Testbed testbed) implements Reports {
     @Override
     public List<Finding> status(String node) {
         Status status = testbed.node(node).ask(ControlClient::status);
-        if (!status.findings().isEmpty() || (status.problems().isEmpty() && status.state() == Status.State.JOINED)) {
+        if (!status.findings().isEmpty()
+                || (status.problems().isEmpty() && status.state() == Status.State.JOINED)) {
             return status.findings();
         }
         // Release 3e15212 has no problem codes.
-        return List.of(new Finding("no-code", status.state() + " " + status.problems(), "", null, null));
+        return List.of(
+                new Finding("no-code", status.state() + " " + status.problems(), "", null, null));
     }
 
     @Override
@@ -29,13 +31,17 @@ record AgentReports(Testbed testbed) implements Reports {
     @Override
     public Explanation why(Flow flow) {
         String port = flow.to().allow().isEmpty() ? "" : ":" + Application.PORT;
-        WhyRequest request = new WhyRequest(flow.from().name(), testbed.application(flow.to()).address() + port);
-        return testbed.node(flow.from().node()).ask(agent -> {
-            try {
-                return agent.why(request);
-            } catch (RefusedException e) {
-                return new Explanation(false, "refused: " + e.getMessage(), List.of());
-            }
-        });
+        WhyRequest request =
+                new WhyRequest(flow.from().name(), testbed.application(flow.to()).address() + port);
+        return testbed.node(flow.from().node())
+                .ask(
+                        agent -> {
+                            try {
+                                return agent.why(request);
+                            } catch (RefusedException e) {
+                                return new Explanation(
+                                        false, "refused: " + e.getMessage(), List.of());
+                            }
+                        });
     }
 }

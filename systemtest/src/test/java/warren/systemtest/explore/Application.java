@@ -28,7 +28,8 @@ final class Application implements AutoCloseable {
     /// Every payload is filled with this byte, by which [Wiretap] recognises plaintext.
     static final char FILLER = 'W';
 
-    private static final byte[] PAYLOAD = String.valueOf(FILLER).repeat(100_000).getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PAYLOAD =
+            String.valueOf(FILLER).repeat(100_000).getBytes(StandardCharsets.US_ASCII);
     private static final int DATAGRAM_SIZE = 300;
     private static final int TIMEOUT_MILLIS = 4000;
     private static final int LOOKUPS = 3;
@@ -62,13 +63,22 @@ final class Application implements AutoCloseable {
         return address;
     }
 
-    void moveTo(String newAddress) { address = newAddress; }
+    void moveTo(String newAddress) {
+        address = newAddress;
+    }
 
-/// Whether the target's name resolves to its address. Repeats a lost query, as libc does.
+    /// Whether the target's name resolves to its address. Repeats a lost query, as libc does.
     boolean resolves(Application target) {
         for (int i = 0; i < LOOKUPS; i++) {
             try {
-                return namespace.run(() -> DnsProbe.address(resolver, target.name + ".warren.internal", Duration.ofMillis(1500))).equals(Optional.of(target.address));
+                return namespace
+                        .run(
+                                () ->
+                                        DnsProbe.address(
+                                                resolver,
+                                                target.name + ".warren.internal",
+                                                Duration.ofMillis(1500)))
+                        .equals(Optional.of(target.address));
             } catch (IOException _) {
                 // no response
             }
@@ -80,7 +90,8 @@ final class Application implements AutoCloseable {
     boolean transfersTo(Application target) {
         try (Socket socket = connect(target)) {
             socket.getOutputStream().write(PAYLOAD);
-            return Arrays.equals(target.receipt(), socket.getInputStream().readNBytes(target.receipt().length));
+            return Arrays.equals(
+                    target.receipt(), socket.getInputStream().readNBytes(target.receipt().length));
         } catch (IOException _) {
             return false;
         }
@@ -97,14 +108,16 @@ final class Application implements AutoCloseable {
     private Socket connect(Application target) throws IOException {
         Socket socket = new Socket();
         try {
-            return namespace.run(() -> {
-                // The JDK creates the descriptor on first use, which must be in the namespace.
-                socket.setSendBufferSize(2 * PAYLOAD.length); // a write has no timeout
-                socket.setSoLinger(true, 0); // nothing is retransmitted after a failure
-                socket.setSoTimeout(TIMEOUT_MILLIS);
-                socket.connect(new InetSocketAddress(target.address, PORT), TIMEOUT_MILLIS);
-                return socket;
-            });
+            return namespace.run(
+                    () -> {
+                        // The JDK creates the descriptor on first use, which must be in the
+                        // namespace.
+                        socket.setSendBufferSize(2 * PAYLOAD.length); // a write has no timeout
+                        socket.setSoLinger(true, 0); // nothing is retransmitted after a failure
+                        socket.setSoTimeout(TIMEOUT_MILLIS);
+                        socket.connect(new InetSocketAddress(target.address, PORT), TIMEOUT_MILLIS);
+                        return socket;
+                    });
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -117,7 +130,9 @@ final class Application implements AutoCloseable {
         byte[] header = (name + " " + target.name + " ").getBytes(StandardCharsets.US_ASCII);
         System.arraycopy(header, 0, data, 0, header.length);
         try {
-            outbox.send(new DatagramPacket(data, data.length, new InetSocketAddress(target.address, PORT)));
+            outbox.send(
+                    new DatagramPacket(
+                            data, data.length, new InetSocketAddress(target.address, PORT)));
         } catch (IOException _) {
             // Without a route, nothing leaks.
         }
@@ -163,7 +178,13 @@ final class Application implements AutoCloseable {
         try {
             while (true) {
                 inbox.receive(packet);
-                String[] words = new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII).split(" ", 3);
+                String[] words =
+                        new String(
+                                        packet.getData(),
+                                        0,
+                                        packet.getLength(),
+                                        StandardCharsets.US_ASCII)
+                                .split(" ", 3);
                 if (words.length == 3 && words[1].equals(name)) { // not for the address's last user
                     senders.add(words[0]);
                 }
@@ -175,7 +196,9 @@ final class Application implements AutoCloseable {
 
     @Override
     public void close() {
-        try (namespace; inbox; outbox) {
+        try (namespace;
+                inbox;
+                outbox) {
             listener.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

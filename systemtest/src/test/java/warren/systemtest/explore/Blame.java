@@ -11,12 +11,16 @@ import warren.control.Finding;
 /// Compares findings with the faults that are really active. Pure.
 record Blame(World world) {
     /// These describe the host that reports them, so the fault must be on that host.
-    private static final Pattern LOCAL = Pattern.compile(".*-(in-use|failed)|firewall-.*|container-down|agent-stalled|no-endpoint|no-underlay-route");
+    private static final Pattern LOCAL =
+            Pattern.compile(
+                    ".*-(in-use|failed)|firewall-.*|container-down|agent-stalled|no-endpoint|no-underlay-route");
 
     /// These say that the peer whose name comes first does not answer.
-    private static final Set<String> SILENCE = Set.of("peer-unreachable", "udp-blocked", "no-relay", "peer-agent-down");
+    private static final Set<String> SILENCE =
+            Set.of("peer-unreachable", "udp-blocked", "no-relay", "peer-agent-down");
 
-    private static final Set<String> HOST_FIREWALL = Set.of("firewall-drops-tunnel", "firewall-forces-relay", "firewall-drops-devices");
+    private static final Set<String> HOST_FIREWALL =
+            Set.of("firewall-drops-tunnel", "firewall-forces-relay", "firewall-drops-devices");
     private static final Set<String> EVICTION = Set.of("evicted", "evicted-node-running");
 
     /// Whether the active faults make a finding true.
@@ -31,38 +35,54 @@ record Blame(World world) {
         if (world.isOlder(host)) {
             return true; // a quotation from an earlier release
         }
-        if (SILENCE.contains(finding.code()) && peer.isPresent() && world.agentRuns(peer.get().name()) && paths.connects(host, peer.get().name())) {
+        if (SILENCE.contains(finding.code())
+                && peer.isPresent()
+                && world.agentRuns(peer.get().name())
+                && paths.connects(host, peer.get().name())) {
             return false;
         }
-        return world.faults().stream().anyMatch(fault -> describes(host, finding, fault)) || switch (finding.code()) {
-            // These name no cause.
-            case "peer-unreachable", "container-unreachable", "device-unreachable" -> true;
-            // These can be true of the nodes' networks, once a fault has removed the way around.
-            case "no-relay" -> !node.isPublic();
-            case "udp-blocked" -> !node.usesUdp() || peer.filter(it -> !it.usesUdp()).isPresent();
-            case "websocket-unreachable" -> world.nodes().stream().anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
-            default -> false;
-        };
+        return world.faults().stream().anyMatch(fault -> describes(host, finding, fault))
+                || switch (finding.code()) {
+                    // These name no cause.
+                    case "peer-unreachable", "container-unreachable", "device-unreachable" -> true;
+                    // These can be true of the nodes' networks, once a fault has removed the way
+                    // around.
+                    case "no-relay" -> !node.isPublic();
+                    case "udp-blocked" ->
+                            !node.usesUdp() || peer.filter(it -> !it.usesUdp()).isPresent();
+                    case "websocket-unreachable" ->
+                            world.nodes().stream()
+                                    .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
+                    default -> false;
+                };
     }
 
     /// Whether a finding names an active fault, or the node that has it.
     boolean locates(String reporter, Finding finding) {
         String host = Objects.requireNonNullElse(finding.node(), reporter);
-        return world.faults().stream().anyMatch(fault -> describes(host, finding, fault) || fault.node().equals(finding.node())
-                || finding.cause().contains(fault.node())
-                || (fault.node().equals(host) && finding.code().equals("device-unreachable")));
+        return world.faults().stream()
+                .anyMatch(
+                        fault ->
+                                describes(host, finding, fault)
+                                        || fault.node().equals(finding.node())
+                                        || finding.cause().contains(fault.node())
+                                        || (fault.node().equals(host)
+                                                && finding.code().equals("device-unreachable")));
     }
 
     /// The code that `status` must use for a failing flow, where only one is right.
     Optional<String> requiredCode(Flow flow) {
-        if (world.faults().size() != 1 || flow.nodes().stream().map(world::node).noneMatch(Node::isPublic)
+        if (world.faults().size() != 1
+                || flow.nodes().stream().map(world::node).noneMatch(Node::isPublic)
                 || !flow.nodes().stream().map(world::node).allMatch(Node::usesUdp)) {
             return Optional.empty();
         }
         Step fault = world.faults().getFirst();
         return switch (fault.fault()) {
             case DROP_WIREGUARD, DROP_HANDSHAKES, DROP_LARGE ->
-                    fault.option("at", "switch").equals("host") ? Optional.empty() : Optional.of(fault.fault().codes.getFirst());
+                    fault.option("at", "switch").equals("host")
+                            ? Optional.empty()
+                            : Optional.of(fault.fault().codes.getFirst());
             default -> Optional.empty();
         };
     }
@@ -73,11 +93,17 @@ record Blame(World world) {
 
     private static boolean describes(String host, Finding finding, Step fault) {
         String code = finding.code();
-        boolean matches = fault.fault().codes.contains(code) || (fault.option("at", "switch").equals("host") && HOST_FIREWALL.contains(code));
+        boolean matches =
+                fault.fault().codes.contains(code)
+                        || (fault.option("at", "switch").equals("host")
+                                && HOST_FIREWALL.contains(code));
         return matches && (fault.node().equals(host) || !LOCAL.matcher(code).matches());
     }
 
     private Optional<Node> firstPeerIn(Finding finding, String host) {
-        return Stream.of(finding.cause().split("[^a-z0-9-]+", -1)).filter(word -> world.exists(word) && !word.equals(host)).findFirst().map(world::node);
+        return Stream.of(finding.cause().split("[^a-z0-9-]+", -1))
+                .filter(word -> world.exists(word) && !word.equals(host))
+                .findFirst()
+                .map(world::node);
     }
 }

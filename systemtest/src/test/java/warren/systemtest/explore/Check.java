@@ -40,8 +40,17 @@ final class Check {
         int watch = Integer.parseInt(step.option("watch", "8"));
         for (Flow pair : world.pairs()) {
             Flow first = step.option("first", "older").equals("older") ? pair : pair.reversed();
-            Stream.of(first, first.reversed()).filter(policy::allows).findFirst().ifPresent(flow ->
-                    timelines.put(flow, new Timeline(new Connectivity(world).supports(flow), deadlines.traffic(flow), watch)));
+            Stream.of(first, first.reversed())
+                    .filter(policy::allows)
+                    .findFirst()
+                    .ifPresent(
+                            flow ->
+                                    timelines.put(
+                                            flow,
+                                            new Timeline(
+                                                    new Connectivity(world).supports(flow),
+                                                    deadlines.traffic(flow),
+                                                    watch)));
         }
     }
 
@@ -49,9 +58,18 @@ final class Check {
         List<CompletableFuture<Void>> senders = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
-                timelines.forEach((flow, timeline) -> senders.add(CompletableFuture.runAsync(() -> send(flow, timeline), threads)));
+                timelines.forEach(
+                        (flow, timeline) ->
+                                senders.add(
+                                        CompletableFuture.runAsync(
+                                                () -> send(flow, timeline), threads)));
                 watch(senders);
-                policy.forbidden().forEach(flow -> senders.add(CompletableFuture.runAsync(() -> tryForbidden(flow), threads)));
+                policy.forbidden()
+                        .forEach(
+                                flow ->
+                                        senders.add(
+                                                CompletableFuture.runAsync(
+                                                        () -> tryForbidden(flow), threads)));
                 judgeReports();
             } finally {
                 finished = true;
@@ -60,7 +78,12 @@ final class Check {
         senders.forEach(CompletableFuture::join);
         timelines.forEach((flow, timeline) -> journal.accept("  " + flow + ": " + timeline));
         journal.accept("  " + peers);
-        return Stream.of(timelines.values().stream().flatMap(it -> it.verdict().stream()).toList(), peers.verdict(), violations).flatMap(List::stream).toList();
+        return Stream.of(
+                        timelines.values().stream().flatMap(it -> it.verdict().stream()).toList(),
+                        peers.verdict(),
+                        violations)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /// The direction changes only after a success. Otherwise traffic from one side could open the
@@ -83,7 +106,9 @@ final class Check {
         if (!from.transfersTo(to)) {
             return Timeline.Result.TRANSFER_FAILED;
         }
-        return !world.agentRuns(flow.from().node()) || from.resolves(to) ? Timeline.Result.PASSED : Timeline.Result.LOOKUP_FAILED;
+        return !world.agentRuns(flow.from().node()) || from.resolves(to)
+                ? Timeline.Result.PASSED
+                : Timeline.Result.LOOKUP_FAILED;
     }
 
     private void tryForbidden(Flow flow) {
@@ -98,8 +123,14 @@ final class Check {
     private void watch(List<CompletableFuture<Void>> senders) {
         List<Timeline> open = new ArrayList<>(timelines.values());
         while (!open.isEmpty() && senders.stream().noneMatch(Future::isDone)) {
-            world.nodes().stream().map(Node::name)
-                    .filter(node -> world.agentRuns(node) && !world.isOlder(node) && !world.has(node, FaultKind.FREEZE_TUNNEL)).forEach(this::notePeers);
+            world.nodes().stream()
+                    .map(Node::name)
+                    .filter(
+                            node ->
+                                    world.agentRuns(node)
+                                            && !world.isOlder(node)
+                                            && !world.has(node, FaultKind.FREEZE_TUNNEL))
+                    .forEach(this::notePeers);
             Pause.of(Duration.ofSeconds(1));
             open.removeIf(it -> it.isComplete() && it.verdict().isPresent());
             if (open.stream().allMatch(Timeline::isComplete)) {
@@ -118,7 +149,8 @@ final class Check {
                 peers.addPath(node, peer.name(), peer.path());
             }
             // Under heavy loss, a peer really does come and go.
-            if (connected || world.faults().stream().noneMatch(it -> it.injects(FaultKind.HEAVY_LOSS))) {
+            if (connected
+                    || world.faults().stream().noneMatch(it -> it.injects(FaultKind.HEAVY_LOSS))) {
                 peers.addState(node, peer.name(), peer.state());
             }
         }
@@ -128,12 +160,16 @@ final class Check {
     private void judgeReports() {
         while (true) {
             boolean due = seconds() >= deadlines.reports();
-            List<Timeline.Attempt> traffic = timelines.values().stream().flatMap(it -> it.settled().stream()).toList();
+            List<Timeline.Attempt> traffic =
+                    timelines.values().stream().flatMap(it -> it.settled().stream()).toList();
             List<Violation> found = ReportJudge.judge(world, new AgentReports(testbed), traffic);
             if (found.isEmpty() || due) {
                 // Where traffic fails against the model, a reported problem may well be true.
-                boolean asModelled = timelines.values().stream().allMatch(it -> it.verdict().isEmpty());
-                found.stream().filter(it -> asModelled || it.rule() != Violation.Rule.FALSE_BLAME).forEach(violations::add);
+                boolean asModelled =
+                        timelines.values().stream().allMatch(it -> it.verdict().isEmpty());
+                found.stream()
+                        .filter(it -> asModelled || it.rule() != Violation.Rule.FALSE_BLAME)
+                        .forEach(violations::add);
                 return;
             }
             Pause.of(REPORT_INTERVAL);

@@ -10,18 +10,27 @@ record Connectivity(World world) {
     /// A device's fixed MTU and the tunnel's overhead.
     private static final int DEVICE_SIZE = 1360;
 
-    private enum Service { TUNNEL, RELAY, DEVICES, HTTPS }
+    private enum Service {
+        TUNNEL,
+        RELAY,
+        DEVICES,
+        HTTPS
+    }
 
     boolean supports(Flow flow) {
-        return isAttached(flow.from()) && isAttached(flow.to()) && connects(flow.from().node(), flow.to().node());
+        return isAttached(flow.from())
+                && isAttached(flow.to())
+                && connects(flow.from().node(), flow.to().node());
     }
 
     /// Whether the path between a workload and its own node is intact.
     boolean isAttached(Workload workload) {
         String node = workload.node();
         return workload.isDevice()
-                ? passes(node, workload.name(), Service.DEVICES) && !world.has(node, FaultKind.TAKE_DEVICE_PORT)
-                : world.faultsOn(node).stream().noneMatch(it -> it.option("container", "").equals(workload.name()));
+                ? passes(node, workload.name(), Service.DEVICES)
+                        && !world.has(node, FaultKind.TAKE_DEVICE_PORT)
+                : world.faultsOn(node).stream()
+                        .noneMatch(it -> it.option("container", "").equals(workload.name()));
     }
 
     boolean connects(String first, String second) {
@@ -30,13 +39,19 @@ record Connectivity(World world) {
         if (!works(one) || !works(other)) {
             return false;
         }
-        return one.equals(other) || (!misleadsOlderRelease(one, other)
-                && (udp(one, other, Service.TUNNEL) || webSocket(one, other) || webSocket(other, one)
-                    || world.nodes().stream().anyMatch(relay -> relays(relay, one, other))));
+        return one.equals(other)
+                || (!misleadsOlderRelease(one, other)
+                        && (udp(one, other, Service.TUNNEL)
+                                || webSocket(one, other)
+                                || webSocket(other, one)
+                                || world.nodes().stream()
+                                        .anyMatch(relay -> relays(relay, one, other))));
     }
 
     boolean reachesEntryPoint(Node client) {
-        return world.nodes().stream().anyMatch(it -> !world.has(it.name(), FaultKind.POWER_OFF) && webSocket(client, it));
+        return world.nodes().stream()
+                .anyMatch(
+                        it -> !world.has(it.name(), FaultKind.POWER_OFF) && webSocket(client, it));
     }
 
     /// Earlier releases stay on any path that answers probes.
@@ -50,40 +65,59 @@ record Connectivity(World world) {
 
     private boolean works(Node node) {
         // Traffic outlives an agent only while nothing else changes.
-        return (world.agentRuns(node.name()) || world.recent().size() == 1) && !world.isEvicted(node.name())
-                && !world.has(node.name(), FaultKind.POWER_OFF, FaultKind.FREEZE_TUNNEL, FaultKind.TAKE_TUNNEL_PORT);
+        return (world.agentRuns(node.name()) || world.recent().size() == 1)
+                && !world.isEvicted(node.name())
+                && !world.has(
+                        node.name(),
+                        FaultKind.POWER_OFF,
+                        FaultKind.FREEZE_TUNNEL,
+                        FaultKind.TAKE_TUNNEL_PORT);
     }
 
     private boolean relays(Node relay, Node one, Node other) {
-        return !relay.equals(one) && !relay.equals(other) && relay.isPublic() && works(relay)
+        return !relay.equals(one)
+                && !relay.equals(other)
+                && relay.isPublic()
+                && works(relay)
                 && !relay.setting("relay").equals("off")
                 && !world.has(relay.name(), FaultKind.FREEZE_RELAY, FaultKind.TAKE_RELAY_PORT)
-                && reachesRelay(one, relay) && reachesRelay(other, relay);
+                && reachesRelay(one, relay)
+                && reachesRelay(other, relay);
     }
 
     /// A node uses WebSocket only towards an entry point that it cannot reach by UDP.
     private boolean reachesRelay(Node client, Node relay) {
-        return udp(client, relay, Service.TUNNEL) ? udp(client, relay, Service.RELAY) : webSocket(client, relay);
+        return udp(client, relay, Service.TUNNEL)
+                ? udp(client, relay, Service.RELAY)
+                : webSocket(client, relay);
     }
 
     /// Two nodes behind NAT need a relay, if only to coordinate hole punching.
     private boolean udp(Node one, Node other, Service service) {
-        return one.usesUdp() && other.usesUdp() && (one.isPublic() || other.isPublic()) && isOpen(one, other, service);
+        return one.usesUdp()
+                && other.usesUdp()
+                && (one.isPublic() || other.isPublic())
+                && isOpen(one, other, service);
     }
 
     private boolean webSocket(Node client, Node entry) {
-        return entry.isEntryPoint() && client.release().hasExtensions() && isOpen(client, entry, Service.HTTPS)
+        return entry.isEntryPoint()
+                && client.release().hasExtensions()
+                && isOpen(client, entry, Service.HTTPS)
                 && !world.has(client.name(), FaultKind.FREEZE_WEBSOCKET)
                 && !world.has(entry.name(), FaultKind.FREEZE_WEBSOCKET, FaultKind.TAKE_HTTPS_PORT);
     }
 
     private boolean isOpen(Node one, Node other, Service service) {
-        return passes(one.name(), other.name(), service) && passes(other.name(), one.name(), service);
+        return passes(one.name(), other.name(), service)
+                && passes(other.name(), one.name(), service);
     }
 
     /// Every service needs both directions, so a filter's direction does not matter.
     private boolean passes(String node, String peer, Service service) {
-        return world.faultsOn(node).stream().filter(fault -> fault.option("peer", peer).equals(peer)).noneMatch(fault -> blocks(fault, service));
+        return world.faultsOn(node).stream()
+                .filter(fault -> fault.option("peer", peer).equals(peer))
+                .noneMatch(fault -> blocks(fault, service));
     }
 
     private static boolean blocks(Step fault, Service service) {
@@ -94,8 +128,10 @@ record Connectivity(World world) {
             case DROP_RELAY_PORT -> service == Service.RELAY;
             case DROP_DEVICE_PORT -> service == Service.DEVICES;
             case DROP_HTTPS -> service == Service.HTTPS;
-            case DROP_LARGE -> service != Service.HTTPS
-                    && Integer.parseInt(fault.option("above", "0")) < (service == Service.DEVICES ? DEVICE_SIZE : USEFUL_SIZE);
+            case DROP_LARGE ->
+                    service != Service.HTTPS
+                            && Integer.parseInt(fault.option("above", "0"))
+                                    < (service == Service.DEVICES ? DEVICE_SIZE : USEFUL_SIZE);
             default -> false;
         };
     }

@@ -27,11 +27,13 @@ record Deadlines(World world, int slack) {
     }
 
     private boolean missedRotation() {
-        return world.recently(Step.Verb.ROTATE_SECRET) && (world.recently(Step.Verb.INJECT) || world.recently(Step.Verb.REBOOT));
+        return world.recently(Step.Verb.ROTATE_SECRET)
+                && (world.recently(Step.Verb.INJECT) || world.recently(Step.Verb.REBOOT));
     }
 
     private boolean awaitsScan(Workload container) {
-        return world.recent().stream().filter(step -> step.option("container", "").equals(container.name()))
+        return world.recent().stream()
+                .filter(step -> step.option("container", "").equals(container.name()))
                 .anyMatch(step -> step.fault().group == FaultKind.Group.MOMENTARY);
     }
 }

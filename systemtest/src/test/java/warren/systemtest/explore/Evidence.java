@@ -21,7 +21,8 @@ import warren.lab.WarrenNode;
 
 /// Saves what is needed to understand a failure, while the machines still exist.
 record Evidence(Path directory) {
-    private static final String KERNEL_STATE = "ip -brief address; ip route; ss -tuanp; ps -e -o pid,stat,time,comm; timeout 5 wg show; nft list ruleset";
+    private static final String KERNEL_STATE =
+            "ip -brief address; ip route; ss -tuanp; ps -e -o pid,stat,time,comm; timeout 5 wg show; nft list ruleset";
 
     void write(String name, String text) {
         try {
@@ -41,20 +42,38 @@ record Evidence(Path directory) {
     private void collect(Testbed testbed, World world, Site site) {
         String name = site.machine().name();
         WarrenNode node = site.node();
-        write(name + ".log", node.log() + site.machine().run("sh", "-c", "tail -v -n 200 /run/warren/*/log").out());
+        write(
+                name + ".log",
+                node.log()
+                        + site.machine().run("sh", "-c", "tail -v -n 200 /run/warren/*/log").out());
         write(name + ".kernel", site.machine().run("sh", "-c", KERNEL_STATE).out());
         if (!world.agentRuns(name)) {
             return;
         }
         StringBuilder text = new StringBuilder();
         text.append(section("status", () -> node.ask(ControlClient::status).jsonText()));
-        text.append(section("peers", () -> lines(node.ask(ControlClient::peers).stream().map(PeerStatus::jsonText))));
+        text.append(
+                section(
+                        "peers",
+                        () ->
+                                lines(
+                                        node.ask(ControlClient::peers).stream()
+                                                .map(PeerStatus::jsonText))));
         text.append(section("doctor", () -> format(node.ask(ControlClient::doctor))));
         Set<List<Object>> kinds = new HashSet<>();
-        world.pairs().stream().flatMap(pair -> Stream.of(pair, pair.reversed()))
+        world.pairs().stream()
+                .flatMap(pair -> Stream.of(pair, pair.reversed()))
                 .filter(flow -> flow.from().node().equals(name) && new Policy(world).allows(flow))
                 .filter(flow -> kinds.add(List.of(flow.to().node(), flow.to().isDevice())))
-                .forEach(flow -> text.append(section("why " + flow, () -> format(new AgentReports(testbed).why(flow)))));
+                .forEach(
+                        flow ->
+                                text.append(
+                                        section(
+                                                "why " + flow,
+                                                () ->
+                                                        format(
+                                                                new AgentReports(testbed)
+                                                                        .why(flow)))));
         write(name + ".reports", text.toString());
     }
 
@@ -67,9 +86,22 @@ record Evidence(Path directory) {
     }
 
     private static String format(Explanation explanation) {
-        return String.join("\n", explanation.verdict(),
-                lines(explanation.steps().stream().map(it -> "  %-7s %-6s %-10s %s".formatted(it.state(), it.node(), it.about(), it.text()))),
-                lines(explanation.findings().stream().map(it -> "  " + it.code() + ": " + it.line())));
+        return String.join(
+                "\n",
+                explanation.verdict(),
+                lines(
+                        explanation.steps().stream()
+                                .map(
+                                        it ->
+                                                "  %-7s %-6s %-10s %s"
+                                                        .formatted(
+                                                                it.state(),
+                                                                it.node(),
+                                                                it.about(),
+                                                                it.text()))),
+                lines(
+                        explanation.findings().stream()
+                                .map(it -> "  " + it.code() + ": " + it.line())));
     }
 
     private static String lines(Stream<String> lines) {

@@ -52,7 +52,8 @@ public final class Explore {
         try {
             for (Step step : Step.parseAll(Files.readString(file))) {
                 if (!new Preconditions(world).permit(step)) {
-                    throw new IllegalArgumentException(file + ": the earlier steps do not permit '" + step + "'");
+                    throw new IllegalArgumentException(
+                            file + ": the earlier steps do not permit '" + step + "'");
                 }
                 world = world.after(step);
             }
@@ -68,7 +69,10 @@ public final class Explore {
     /// @return whether all scenarios passed
     boolean run() {
         try (ExecutorService threads = Executors.newFixedThreadPool(options.jobs())) {
-            Stream.generate(() -> CompletableFuture.runAsync(this::work, threads)).limit(options.jobs()).toList().forEach(CompletableFuture::join);
+            Stream.generate(() -> CompletableFuture.runAsync(this::work, threads))
+                    .limit(options.jobs())
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
         if (!options.print()) {
             out.accept(passed + " passed, " + failed + " failed");
@@ -77,7 +81,8 @@ public final class Explore {
     }
 
     private void work() {
-        while ((options.keepGoing() || failed.get() == 0) && since(start).toMinutes() < options.minutes()) {
+        while ((options.keepGoing() || failed.get() == 0)
+                && since(start).toMinutes() < options.minutes()) {
             long index = next.getAndIncrement();
             if (index >= options.count()) {
                 return;
@@ -98,12 +103,31 @@ public final class Explore {
             return;
         }
         long began = System.nanoTime();
-        Path directory = options.output().resolve("%s-%2$tH%2$tM%2$tS%2$tL".formatted(name.replace(' ', '-'), System.currentTimeMillis())).normalize();
+        Path directory =
+                options.output()
+                        .resolve(
+                                "%s-%2$tH%2$tM%2$tS%2$tL"
+                                        .formatted(
+                                                name.replace(' ', '-'), System.currentTimeMillis()))
+                        .normalize();
         List<Runner.Failure> failures = new Runner(options, directory).run(steps);
         (failures.isEmpty() ? passed : failed).incrementAndGet();
-        StringBuilder report = new StringBuilder("%s %s in %d s: %s".formatted(name, failures.isEmpty() ? "passed" : "FAILED", since(began).toSeconds(), summary(steps)));
-        failures.forEach(it -> report.append("\n  step %d: %s".formatted(it.steps().size(), it.violation())));
-        out.accept(failures.isEmpty() ? report.toString() : report + "\n" + replayCommand(directory.resolve("steps")));
+        StringBuilder report =
+                new StringBuilder(
+                        "%s %s in %d s: %s"
+                                .formatted(
+                                        name,
+                                        failures.isEmpty() ? "passed" : "FAILED",
+                                        since(began).toSeconds(),
+                                        summary(steps)));
+        failures.forEach(
+                it ->
+                        report.append(
+                                "\n  step %d: %s".formatted(it.steps().size(), it.violation())));
+        out.accept(
+                failures.isEmpty()
+                        ? report.toString()
+                        : report + "\n" + replayCommand(directory.resolve("steps")));
         if (!failures.isEmpty() && options.reduce()) {
             reduce(name, failures.getFirst(), directory);
         }
@@ -112,22 +136,49 @@ public final class Explore {
     private void reduce(String name, Runner.Failure failure, Path directory) {
         String signature = failure.violation().signature();
         out.accept("%s: reducing, in up to %d runs".formatted(name, REDUCTION_RUNS));
-        List<Step> reduced = Reducer.reduce(options.release(), failure.steps(), REDUCTION_RUNS,
-                steps -> new Runner(options, null).run(steps).stream().anyMatch(it -> it.violation().signature().equals(signature)));
-        new Evidence(directory).write("reduced", "# " + name + ": " + signature + "\n" + Step.format(reduced));
-        out.accept("%s: %s in %d steps\n%s%s".formatted(name, signature, reduced.size(), Step.format(reduced).indent(4), replayCommand(directory.resolve("reduced"))));
+        List<Step> reduced =
+                Reducer.reduce(
+                        options.release(),
+                        failure.steps(),
+                        REDUCTION_RUNS,
+                        steps ->
+                                new Runner(options, null)
+                                        .run(steps).stream()
+                                                .anyMatch(
+                                                        it ->
+                                                                it.violation()
+                                                                        .signature()
+                                                                        .equals(signature)));
+        new Evidence(directory)
+                .write("reduced", "# " + name + ": " + signature + "\n" + Step.format(reduced));
+        out.accept(
+                "%s: %s in %d steps\n%s%s"
+                        .formatted(
+                                name,
+                                signature,
+                                reduced.size(),
+                                Step.format(reduced).indent(4),
+                                replayCommand(directory.resolve("reduced"))));
     }
 
     private String replayCommand(Path file) {
-        return "  ./dev explore --no-reduce --replay " + file + (options.release().equals(Release.CURRENT) ? "" : " --release " + options.release().name());
+        return "  ./dev explore --no-reduce --replay "
+                + file
+                + (options.release().equals(Release.CURRENT)
+                        ? ""
+                        : " --release " + options.release().name());
     }
 
     private static String summary(List<Step> steps) {
-        return steps.stream().flatMap(step -> switch (step.verb()) {
-            case NODE, INJECT -> Stream.of(step.subject());
-            case CHECK, REPAIR, ATTACH, LEAVE -> Stream.empty();
-            default -> Stream.of(Labels.of(step.verb()));
-        }).collect(Collectors.joining(" "));
+        return steps.stream()
+                .flatMap(
+                        step ->
+                                switch (step.verb()) {
+                                    case NODE, INJECT -> Stream.of(step.subject());
+                                    case CHECK, REPAIR, ATTACH, LEAVE -> Stream.empty();
+                                    default -> Stream.of(Labels.of(step.verb()));
+                                })
+                .collect(Collectors.joining(" "));
     }
 
     private static Duration since(long nanos) {

@@ -19,7 +19,8 @@ final class ExploreTest {
     void newScenariosPass() {
         String seed = Long.toString(Math.abs(Long.getLong("warren.seed", 1)));
         List<String> lines = new CopyOnWriteArrayList<>();
-        Options options = Options.parse("--seed", seed, "--count", "3", "--slack", "120", "--no-reduce");
+        Options options =
+                Options.parse("--seed", seed, "--count", "3", "--slack", "120", "--no-reduce");
         assertTrue(new Explore(options, lines::add).run(), () -> String.join("\n", lines));
     }
 
@@ -28,7 +29,8 @@ final class ExploreTest {
     void leaksAreNoticed() {
         String cluster = "node alder public; node birch public; attach alder a; attach birch b";
         World believed = new World(Release.CURRENT, Worlds.steps(cluster + " allow=none"));
-        try (Testbed testbed = new Testbed(); LeakJudge judge = new LeakJudge(testbed)) {
+        try (Testbed testbed = new Testbed();
+                LeakJudge judge = new LeakJudge(testbed)) {
             World real = new World(Release.CURRENT, List.of());
             for (Step step : Worlds.steps(cluster + "; trust alder; trust birch")) {
                 new Operator(testbed).perform(real, step);
@@ -36,10 +38,14 @@ final class ExploreTest {
             }
             judge.expect(believed, believed);
             Set<String> seen = new TreeSet<>();
-            Await.until("both leaks are reported", Await.TIMEOUT, () -> {
-                judge.verdict(believed).forEach(it -> seen.add(it.signature()));
-                return seen.equals(Set.of("forbidden/udp", "plaintext"));
-            }, seen::toString);
+            Await.until(
+                    "both leaks are reported",
+                    Await.TIMEOUT,
+                    () -> {
+                        judge.verdict(believed).forEach(it -> seen.add(it.signature()));
+                        return seen.equals(Set.of("forbidden/udp", "plaintext"));
+                    },
+                    seen::toString);
         }
     }
 }

@@ -74,7 +74,14 @@ enum FaultKind {
     /// Whether path probes can succeed although traffic does not pass.
     boolean deceivesProbes() {
         return switch (this) {
-            case DROP_WIREGUARD, DROP_HANDSHAKES, DROP_LARGE, HEAVY_LOSS, FREEZE_RELAY, TAKE_RELAY_PORT, FREEZE_TUNNEL -> true;
+            case DROP_WIREGUARD,
+                    DROP_HANDSHAKES,
+                    DROP_LARGE,
+                    HEAVY_LOSS,
+                    FREEZE_RELAY,
+                    TAKE_RELAY_PORT,
+                    FREEZE_TUNNEL ->
+                    true;
             default -> false;
         };
     }

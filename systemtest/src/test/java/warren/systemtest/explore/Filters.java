@@ -17,9 +17,15 @@ record Filters(Testbed testbed) {
             String hostHook = inbound ? "input" : "output";
             // What enters the node leaves the switch.
             String link = (inbound == isOnHost(fault) ? "iifname " : "oifname ") + port;
-            table.append("chain %s { type filter hook %s priority 0\n".formatted(hostHook, isOnHost(fault) ? hostHook : "forward"));
+            table.append(
+                    "chain %s { type filter hook %s priority 0\n"
+                            .formatted(hostHook, isOnHost(fault) ? hostHook : "forward"));
             for (String peer : peers(fault, inbound ? "saddr" : "daddr")) {
-                matches(world, fault).forEach(match -> table.append(String.join(" ", link, peer, match, "drop\n")));
+                matches(world, fault)
+                        .forEach(
+                                match ->
+                                        table.append(
+                                                String.join(" ", link, peer, match, "drop\n")));
             }
             table.append("}\n");
         }
@@ -40,7 +46,8 @@ record Filters(Testbed testbed) {
             return List.of("");
         }
         Site peer = testbed.site(fault.option("peer", ""));
-        return List.of("ip " + field + " " + peer.publicIpv4(), "ip6 " + field + " " + peer.publicIpv6());
+        return List.of(
+                "ip " + field + " " + peer.publicIpv4(), "ip6 " + field + " " + peer.publicIpv6());
     }
 
     private static List<String> matches(World world, Step fault) {
@@ -55,9 +62,12 @@ record Filters(Testbed testbed) {
             case DROP_JOIN_PORT -> port("tcp", node.setting("join-port"));
             case DROP_HTTPS -> port("tcp", "{ 443, 3128 }");
             // The first four bytes of a WireGuard message give its type.
-            case DROP_WIREGUARD -> List.of("meta l4proto udp @th,64,32 { 0x01000000, 0x02000000, 0x04000000 }");
-            case DROP_HANDSHAKES -> List.of("meta l4proto udp @th,64,32 { 0x01000000, 0x02000000 }");
-            case DROP_LARGE -> List.of("meta l4proto udp meta length gt " + fault.option("above", ""));
+            case DROP_WIREGUARD ->
+                    List.of("meta l4proto udp @th,64,32 { 0x01000000, 0x02000000, 0x04000000 }");
+            case DROP_HANDSHAKES ->
+                    List.of("meta l4proto udp @th,64,32 { 0x01000000, 0x02000000 }");
+            case DROP_LARGE ->
+                    List.of("meta l4proto udp meta length gt " + fault.option("above", ""));
             case LIGHT_LOSS -> List.of("meta l4proto { tcp, udp } numgen random mod 100 lt 1");
             case HEAVY_LOSS -> List.of("meta l4proto udp numgen random mod 100 lt 70");
             default -> throw new IllegalStateException("not a filter: " + fault);

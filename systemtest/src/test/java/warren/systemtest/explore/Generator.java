@@ -28,7 +28,9 @@ final class Generator {
             generator.episode();
         }
         List<Step> steps = generator.world.history();
-        return tested.equals(Release.CURRENT) ? steps : Preconditions.prune(tested, steps.stream().map(it -> adapt(it, tested)).toList());
+        return tested.equals(Release.CURRENT)
+                ? steps
+                : Preconditions.prune(tested, steps.stream().map(it -> adapt(it, tested)).toList());
     }
 
     private static Step adapt(Step step, Release tested) {
@@ -43,8 +45,17 @@ final class Generator {
         String older = chance(25) ? pick(joining) : "";
         for (String name : joining) {
             boolean onLan = trustedLan && name.equals(joining.getFirst());
-            draw(() -> "node " + name + " " + (onLan || chance(15) ? "public" + sometimes(20, " websocket=443") : uplink())
-                    + (name.equals(older) ? " release=" + pick(Release.EARLIER) : ""));
+            draw(
+                    () ->
+                            "node "
+                                    + name
+                                    + " "
+                                    + (onLan || chance(15)
+                                            ? "public" + sometimes(20, " websocket=443")
+                                            : uplink())
+                                    + (name.equals(older)
+                                            ? " release=" + pick(Release.EARLIER)
+                                            : ""));
         }
         for (Node node : world.nodes()) {
             offer("attach " + node.name() + " " + fresh("app"));
@@ -64,13 +75,33 @@ final class Generator {
         boolean isolated = chance(30);
         if (isolated) {
             draw(() -> "attach " + node() + " " + fresh("app") + " network=red");
-            draw(() -> "attach " + node() + " " + fresh("app") + " network=" + pick("red", "red", "blue"));
+            draw(
+                    () ->
+                            "attach "
+                                    + node()
+                                    + " "
+                                    + fresh("app")
+                                    + " network="
+                                    + pick("red", "red", "blue"));
         }
         if (chance(40)) {
-            draw(() -> "add-device " + node() + " " + fresh("laptop") + sometimes(isolated ? 30 : 0, " network=red"));
+            draw(
+                    () ->
+                            "add-device "
+                                    + node()
+                                    + " "
+                                    + fresh("laptop")
+                                    + sometimes(isolated ? 30 : 0, " network=red"));
         }
         if (chance(30)) {
-            draw(() -> "attach " + node() + " " + fresh("db") + " allow=" + pick(world.workloads()).name());
+            draw(
+                    () ->
+                            "attach "
+                                    + node()
+                                    + " "
+                                    + fresh("db")
+                                    + " allow="
+                                    + pick(world.workloads()).name());
         }
     }
 
@@ -88,7 +119,10 @@ final class Generator {
             check();
         }
         world.faults().forEach(fault -> offer("repair " + fault.node() + " " + fault.subject()));
-        world.nodes().stream().map(Node::name).filter(world::isEvicted).forEach(node -> offer("leave " + node));
+        world.nodes().stream()
+                .map(Node::name)
+                .filter(world::isEvicted)
+                .forEach(node -> offer("leave " + node));
         check();
     }
 
@@ -98,23 +132,36 @@ final class Generator {
     }
 
     private String fault() {
-        FaultKind kind = chance(25)
-                ? pick(List.of(FaultKind.DROP_UDP, FaultKind.DROP_WIREGUARD, FaultKind.DROP_LARGE, FaultKind.POWER_OFF))
-                : pick(List.of(FaultKind.values()));
+        FaultKind kind =
+                chance(25)
+                        ? pick(
+                                List.of(
+                                        FaultKind.DROP_UDP,
+                                        FaultKind.DROP_WIREGUARD,
+                                        FaultKind.DROP_LARGE,
+                                        FaultKind.POWER_OFF))
+                        : pick(List.of(FaultKind.values()));
         if (kind.isInContainer()) {
             Workload container = pick(world.workloads());
-            return "inject %s %s container=%s".formatted(container.node(), Labels.of(kind), container.name());
+            return "inject %s %s container=%s"
+                    .formatted(container.node(), Labels.of(kind), container.name());
         }
         String line = "inject " + node() + " " + Labels.of(kind);
         if (kind.group != FaultKind.Group.FILTER) {
             return line;
         }
-        return line + sometimes(35, " direction=" + pick("in", "out")) + switch (kind) {
-            case DROP_LARGE -> " above=" + pick("540", "1228", "1280", "1400") + sometimes(25, " peer=" + node());
-            case LIGHT_LOSS, HEAVY_LOSS -> "";
-            case DROP_UDP, DROP_WIREGUARD -> sometimes(25, " peer=" + node()) + sometimes(25, " at=host");
-            default -> sometimes(25, " at=host");
-        };
+        return line
+                + sometimes(35, " direction=" + pick("in", "out"))
+                + switch (kind) {
+                    case DROP_LARGE ->
+                            " above="
+                                    + pick("540", "1228", "1280", "1400")
+                                    + sometimes(25, " peer=" + node());
+                    case LIGHT_LOSS, HEAVY_LOSS -> "";
+                    case DROP_UDP, DROP_WIREGUARD ->
+                            sometimes(25, " peer=" + node()) + sometimes(25, " at=host");
+                    default -> sometimes(25, " at=host");
+                };
     }
 
     private String operation() {
@@ -125,9 +172,19 @@ final class Generator {
             case 4, 5 -> "reboot " + node();
             case 6 -> "restart " + node();
             case 7 -> "upgrade " + node();
-            case 8 -> "attach " + node() + " " + fresh("app") + sometimes(30, " allow=" + workload.name());
-            case 9 -> world.workloads().size() <= world.nodes().size() ? "add-device " + node() + " " + fresh("laptop")
-                    : (workload.isDevice() ? "remove-device " : "detach ") + workload.node() + " " + workload.name();
+            case 8 ->
+                    "attach "
+                            + node()
+                            + " "
+                            + fresh("app")
+                            + sometimes(30, " allow=" + workload.name());
+            case 9 ->
+                    world.workloads().size() <= world.nodes().size()
+                            ? "add-device " + node() + " " + fresh("laptop")
+                            : (workload.isDevice() ? "remove-device " : "detach ")
+                                    + workload.node()
+                                    + " "
+                                    + workload.name();
             case 10 -> pick("trust ", "distrust ") + node();
             case 11, 12 -> "evict " + node() + " " + node();
             default -> "set " + node() + " " + setting();
@@ -135,11 +192,14 @@ final class Generator {
     }
 
     private String setting() {
-        return pick("port=" + pick("51820", "51830", "51830", "51823"),
+        return pick(
+                "port=" + pick("51820", "51830", "51830", "51823"),
                 "device-port=" + pick("51820", "51833", "443"),
                 "websocket=" + pick("443", "443", "off", "51821"),
                 "transport=" + pick("websocket", "websocket", "auto"),
-                "relay=" + pick("on", "off"), "fast-path=" + pick("on", "off"), "interface=" + pick("wg0", "wg7"));
+                "relay=" + pick("on", "off"),
+                "fast-path=" + pick("on", "off"),
+                "interface=" + pick("wg0", "wg7"));
     }
 
     private void draw(Supplier<String> candidate) {

@@ -31,10 +31,15 @@ final class GeneratorTest {
 
     @Test
     void everyKindOfStepOccurs() {
-        Set<String> missing = Stream.<Enum<?>[]>of(Step.Verb.values(), FaultKind.values(), Uplink.values()).flatMap(Stream::of).map(Labels::of).collect(Collectors.toSet());
+        Set<String> missing =
+                Stream.<Enum<?>[]>of(Step.Verb.values(), FaultKind.values(), Uplink.values())
+                        .flatMap(Stream::of)
+                        .map(Labels::of)
+                        .collect(Collectors.toSet());
         missing.addAll(Release.EARLIER);
         for (long seed = 0; seed < 2000 && !missing.isEmpty(); seed++) {
-            List.of(Step.format(Generator.scenario(seed, Release.CURRENT)).split("[\\s=]", -1)).forEach(missing::remove);
+            List.of(Step.format(Generator.scenario(seed, Release.CURRENT)).split("[\\s=]", -1))
+                    .forEach(missing::remove);
         }
         assertEquals(Set.of(), missing);
     }
@@ -44,13 +49,23 @@ final class GeneratorTest {
         for (long seed = SEED; seed < SEED + 50; seed++) {
             String text = Step.format(Generator.scenario(seed, new Release("110ed4d3")));
             assertTrue(text.startsWith("node alder"), "seed " + seed);
-            assertFalse(text.matches("(?s).*(release|upgrade|websocket|device|allow).*"), "seed " + seed + "\n" + text);
+            assertFalse(
+                    text.matches("(?s).*(release|upgrade|websocket|device|allow).*"),
+                    "seed " + seed + "\n" + text);
         }
     }
 
     @Test
     void malformedStepsAreRefused() {
-        for (String line : List.of("fly alder", "reboot", "reboot a b", "reboot a;b", "check watch=x", "check at=host", "inject a drop-udp direction=up")) {
+        for (String line :
+                List.of(
+                        "fly alder",
+                        "reboot",
+                        "reboot a b",
+                        "reboot a;b",
+                        "check watch=x",
+                        "check at=host",
+                        "inject a drop-udp direction=up")) {
             assertThrows(IllegalArgumentException.class, () -> Step.parse(line), line);
         }
     }
@@ -62,7 +77,8 @@ final class GeneratorTest {
             char[] text = Step.format(Generator.scenario(seed, Release.CURRENT)).toCharArray();
             text[random.nextInt(text.length)] = text[random.nextInt(text.length)];
             try {
-                List<Step> steps = Preconditions.prune(Release.CURRENT, Step.parseAll(new String(text)));
+                List<Step> steps =
+                        Preconditions.prune(Release.CURRENT, Step.parseAll(new String(text)));
                 assertEquals(steps, Step.parseAll(Step.format(steps)), "seed " + seed);
             } catch (IllegalArgumentException e) {
                 assertFalse(e.getMessage().isBlank(), "seed " + seed);

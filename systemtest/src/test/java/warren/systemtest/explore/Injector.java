@@ -65,13 +65,14 @@ final class Injector implements AutoCloseable {
         } catch (IOException e) {
             throw new LabException(fault + ": " + e.getMessage(), e);
         }
-        Runnable release = () -> {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        };
+        Runnable release =
+                () -> {
+                    try {
+                        socket.close();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                };
         cleanups.add(release);
         site.node().startAgent();
         return release;
@@ -80,7 +81,8 @@ final class Injector implements AutoCloseable {
     private static Closeable bind(Node node, Step fault) throws IOException {
         return switch (fault.fault()) {
             case TAKE_TUNNEL_PORT -> new DatagramSocket(Integer.parseInt(node.setting("port")));
-            case TAKE_DEVICE_PORT -> new DatagramSocket(Integer.parseInt(node.setting("device-port")));
+            case TAKE_DEVICE_PORT ->
+                    new DatagramSocket(Integer.parseInt(node.setting("device-port")));
             case TAKE_RELAY_PORT -> new DatagramSocket(51822);
             case TAKE_VXLAN_PORT -> new DatagramSocket(4789);
             case TAKE_DNS_PORT -> new DatagramSocket(53);
@@ -121,19 +123,28 @@ final class Injector implements AutoCloseable {
 
     private Runnable breakLink(World world, Site site, Step fault) {
         if (fault.fault() == FaultKind.UPLINK_DOWN) {
-            site.machine().sh("sysctl -qw net.ipv6.conf.eth0.keep_addr_on_down=1; ip link set eth0 down");
+            site.machine()
+                    .sh("sysctl -qw net.ipv6.conf.eth0.keep_addr_on_down=1; ip link set eth0 down");
             return () -> {
                 site.machine().sh("ip link set eth0 up");
                 site.addDefaultRoute();
             };
         }
-        changeInterface(site.machine(), fault, fault.fault() == FaultKind.CONTAINER_LINK_DOWN ? "link set eth0 down" : "route flush dev eth0");
+        changeInterface(
+                site.machine(),
+                fault,
+                fault.fault() == FaultKind.CONTAINER_LINK_DOWN
+                        ? "link set eth0 down"
+                        : "route flush dev eth0");
         return () -> operator.reattach(world.workload(fault.option("container", "")));
     }
 
     private void damage(World world, Machine machine, Step fault) {
         // Only the tunnel always exists, and even it may be restarting.
-        String eachLink = "for link in " + world.node(fault.node()).setting("interface") + " wrvx wrdev; do ip link %s || ! ip link show $link; done";
+        String eachLink =
+                "for link in "
+                        + world.node(fault.node()).setting("interface")
+                        + " wrvx wrdev; do ip link %s || ! ip link show $link; done";
         switch (fault.fault()) {
             case LOSE_LINKS -> machine.sh(eachLink.formatted("delete $link"));
             case LINKS_DOWN -> machine.sh(eachLink.formatted("set $link down"));
@@ -143,7 +154,11 @@ final class Injector implements AutoCloseable {
                 filters.restore(world, fault.node());
             }
             case CONTAINER_LOSE_LINK -> changeInterface(machine, fault, "link delete eth0");
-            case CONTAINER_LOSE_RULES -> machine.sh("ip netns exec " + fault.option("container", "") + " nft flush ruleset");
+            case CONTAINER_LOSE_RULES ->
+                    machine.sh(
+                            "ip netns exec "
+                                    + fault.option("container", "")
+                                    + " nft flush ruleset");
             default -> signal(machine, "KILL", processes(machine, fault));
         }
     }
@@ -151,20 +166,26 @@ final class Injector implements AutoCloseable {
     /// Waits first, because the agent may still be recreating the interface after an earlier step.
     private static void changeInterface(Machine machine, Step fault, String arguments) {
         String ip = "ip -n " + fault.option("container", "") + " ";
-        Await.until("the container has its routes", () -> machine.sh(ip + "route").contains("default"));
+        Await.until(
+                "the container has its routes", () -> machine.sh(ip + "route").contains("default"));
         machine.sh(ip + arguments);
     }
 
     /// The IDs of the fault's processes in the machine's own PID namespace. The relay and the
     /// WebSocket process run only on demand.
     private static List<String> processes(Machine machine, Step fault) {
-        String command = switch (fault.fault()) {
-            case KILL_TUNNEL, FREEZE_TUNNEL -> "(WireguardMain|Main wireguard)";
-            case KILL_RELAY, FREEZE_RELAY -> "Main relay";
-            case KILL_WEBSOCKET, FREEZE_WEBSOCKET -> "Main websocket";
-            default -> throw new IllegalStateException("not a process: " + fault);
-        };
-        return machine.sh("ps -eww -o pid=,args=").lines().filter(Pattern.compile(command).asPredicate()).map(line -> line.strip().split(" ", 2)[0]).toList();
+        String command =
+                switch (fault.fault()) {
+                    case KILL_TUNNEL, FREEZE_TUNNEL -> "(WireguardMain|Main wireguard)";
+                    case KILL_RELAY, FREEZE_RELAY -> "Main relay";
+                    case KILL_WEBSOCKET, FREEZE_WEBSOCKET -> "Main websocket";
+                    default -> throw new IllegalStateException("not a process: " + fault);
+                };
+        return machine.sh("ps -eww -o pid=,args=")
+                .lines()
+                .filter(Pattern.compile(command).asPredicate())
+                .map(line -> line.strip().split(" ", 2)[0])
+                .toList();
     }
 
     /// The agent may already have replaced a process.

@@ -40,15 +40,26 @@ final class JudgesTest {
     /// The verdicts if [#FLOW] fails after these steps.
     private static String reports(String then, List<Finding> status, List<Finding> why) {
         var failed = new Timeline.Attempt(FLOW, 0, Timeline.Result.TRANSFER_FAILED);
-        return ReportJudge.judge(Worlds.lan(then), new Canned(status, why), List.of(failed)).stream().map(Violation::signature).distinct().collect(Collectors.joining(" "));
+        return ReportJudge.judge(Worlds.lan(then), new Canned(status, why), List.of(failed))
+                .stream()
+                .map(Violation::signature)
+                .distinct()
+                .collect(Collectors.joining(" "));
     }
 
-    /// @param results one attempt every 10 s, `+` if it passed; the last one must complete the check
+    /// @param results one attempt every 10 s, `+` if it passed; the last one must complete the
+    /// check
     private static String traffic(boolean required, String results) {
         Timeline timeline = new Timeline(required, 30, 20);
         for (int i = 0; i < results.length(); i++) {
             assertFalse(timeline.isComplete(), results);
-            timeline.add(new Timeline.Attempt(FLOW, 10 * i, results.charAt(i) == '+' ? Timeline.Result.PASSED : Timeline.Result.TRANSFER_FAILED));
+            timeline.add(
+                    new Timeline.Attempt(
+                            FLOW,
+                            10 * i,
+                            results.charAt(i) == '+'
+                                    ? Timeline.Result.PASSED
+                                    : Timeline.Result.TRANSFER_FAILED));
         }
         assertTrue(timeline.isComplete(), results);
         return timeline.verdict().map(it -> Labels.of(it.rule())).orElse("");
@@ -66,7 +77,8 @@ final class JudgesTest {
     @Test
     void oneTrialIsNotFlapping() {
         PeerHistory history = new PeerHistory();
-        List.of("direct", "websocket", "websocket", "direct", "websocket").forEach(it -> history.addPath("a", "b", it));
+        List.of("direct", "websocket", "websocket", "direct", "websocket")
+                .forEach(it -> history.addPath("a", "b", it));
         assertEquals(List.of(), history.verdict());
         history.addPath("a", "b", "direct");
         assertEquals(1, history.verdict().size());
@@ -78,20 +90,29 @@ final class JudgesTest {
         assertEquals("", reports("inject birch power-off", silent, silent));
         assertEquals("unreported", reports("inject birch power-off", List.of(), silent));
         assertEquals("unexplained", reports("inject birch power-off", silent, List.of()));
-        assertEquals("unreported/tunnel-filtered", reports("inject birch drop-wireguard", silent, silent));
+        assertEquals(
+                "unreported/tunnel-filtered",
+                reports("inject birch drop-wireguard", silent, silent));
     }
 
     @Test
     void whatWorksMustNotBeBlamed() {
         List<Finding> silent = finding("peer-unreachable", "birch has not answered");
         for (String code : List.of("peer-unreachable", "tunnel-port-in-use", "route-conflict")) {
-            assertEquals("false-blame/" + code, reports("inject birch take-tunnel-port", finding(code, "cedar is silent"), silent));
+            assertEquals(
+                    "false-blame/" + code,
+                    reports(
+                            "inject birch take-tunnel-port",
+                            finding(code, "cedar is silent"),
+                            silent));
         }
     }
 
     @Test
     void withoutAFaultStatusAndDoctorMustPass() {
         assertEquals("", reports("", List.of(), List.of()));
-        assertEquals("unhealthy/x unhealthy/y", reports("", finding("x", "cause"), finding("y", "cause")));
+        assertEquals(
+                "unhealthy/x unhealthy/y",
+                reports("", finding("x", "cause"), finding("y", "cause")));
     }
 }

@@ -25,7 +25,10 @@ final class LeakJudge implements AutoCloseable {
 
     private void send() {
         while (!closed) {
-            forbidden.forEach(flow -> testbed.application(flow.from()).sendDatagram(testbed.application(flow.to())));
+            forbidden.forEach(
+                    flow ->
+                            testbed.application(flow.from())
+                                    .sendDatagram(testbed.application(flow.to())));
             Pause.of(INTERVAL);
         }
     }
@@ -39,7 +42,11 @@ final class LeakJudge implements AutoCloseable {
         if (relaxed) {
             Pause.of(Duration.ofSeconds(1)); // for the datagrams in flight
         }
-        List<String> trusting = Stream.of(before, after).flatMap(it -> new Policy(it).vxlanNodes().stream()).distinct().toList();
+        List<String> trusting =
+                Stream.of(before, after)
+                        .flatMap(it -> new Policy(it).vxlanNodes().stream())
+                        .distinct()
+                        .toList();
         if (!trusting.equals(vxlanNodes)) {
             vxlanNodes = trusting;
             Wiretap.allowVxlan(testbed.internet(), trusting.stream().map(testbed::site).toList());
@@ -51,14 +58,21 @@ final class LeakJudge implements AutoCloseable {
         List<Violation> violations = new ArrayList<>();
         for (Workload target : world.workloads()) {
             for (String source : testbed.application(target).takeSenders()) {
-                violations.add(new Violation(Violation.Rule.FORBIDDEN, "udp", source + " reached " + target.name()));
+                violations.add(
+                        new Violation(
+                                Violation.Rule.FORBIDDEN,
+                                "udp",
+                                source + " reached " + target.name()));
             }
         }
         for (Site site : testbed.sites()) {
             String node = site.machine().name();
             long packets = Wiretap.takeCount(site);
             if (packets > 0 && !new Policy(world).mayLeakPlaintext(node)) {
-                violations.add(new Violation(Violation.Rule.PLAINTEXT, node + " sent " + packets + " unencrypted packets"));
+                violations.add(
+                        new Violation(
+                                Violation.Rule.PLAINTEXT,
+                                node + " sent " + packets + " unencrypted packets"));
             }
         }
         return violations;

@@ -12,16 +12,22 @@ final class ModelTest {
     private static final String ENTRY = "websocket=443";
 
     private static boolean connects(String alder, String birch, String cedar, String then) {
-        return new Connectivity(Worlds.cluster(alder, birch, cedar, then)).connects("birch", "cedar");
+        return new Connectivity(Worlds.cluster(alder, birch, cedar, then))
+                .connects("birch", "cedar");
     }
 
     private static List<String> forbidden(String then) {
-        return new Policy(Worlds.lan(then)).forbidden().stream().map(it -> it.from().name() + it.to().name()).sorted().toList();
+        return new Policy(Worlds.lan(then))
+                .forbidden().stream()
+                        .map(it -> it.from().name() + it.to().name())
+                        .sorted()
+                        .toList();
     }
 
     @Test
     void aFilteredNodeNeedsAnEntryPoint() {
-        for (String fault : List.of("drop-udp direction=in", "drop-wireguard", "drop-large above=1228")) {
+        for (String fault :
+                List.of("drop-udp direction=in", "drop-wireguard", "drop-large above=1228")) {
             assertFalse(connects("", "symmetric", "public", "inject birch " + fault), fault);
             assertTrue(connects(ENTRY, "symmetric", "public", "inject birch " + fault), fault);
         }
@@ -43,7 +49,9 @@ final class ModelTest {
         assertTrue(connects(ENTRY, old, "public", "inject birch drop-udp"));
         World mixed = Worlds.cluster(ENTRY, old, "public", "inject birch drop-wireguard");
         assertFalse(new Connectivity(mixed).connects("birch", "cedar"));
-        assertTrue(new Connectivity(new World(new Release("44c7da73"), mixed.history())).connects("birch", "cedar"));
+        assertTrue(
+                new Connectivity(new World(new Release("44c7da73"), mixed.history()))
+                        .connects("birch", "cedar"));
     }
 
     @Test
@@ -57,7 +65,9 @@ final class ModelTest {
         assertEquals(List.of("ad", "cd"), forbidden("attach alder d allow=b"));
         assertEquals(List.of("ac", "bc", "ca", "cb"), forbidden("evict alder cedar"));
         assertEquals(6, forbidden("add-device alder d; remove-device alder d").size());
-        assertEquals(List.of("db", "dc"), forbidden("attach alder d network=red; inject alder lose-rules"));
+        assertEquals(
+                List.of("db", "dc"),
+                forbidden("attach alder d network=red; inject alder lose-rules"));
     }
 
     @Test

@@ -10,8 +10,20 @@ import java.util.stream.Stream;
 ///
 /// @param settings the lines of its `agent.conf`
 record Node(String name, Uplink uplink, Release release, Map<String, String> settings) {
-    private static final Map<String, String> DEFAULTS = Map.of("port", "51820", "join-port", "51821", "device-port", "51823",
-            "websocket", "off", "relay", "on", "interface", "wg0");
+    private static final Map<String, String> DEFAULTS =
+            Map.of(
+                    "port",
+                    "51820",
+                    "join-port",
+                    "51821",
+                    "device-port",
+                    "51823",
+                    "websocket",
+                    "off",
+                    "relay",
+                    "on",
+                    "interface",
+                    "wg0");
 
     String setting(String key) {
         return settings.getOrDefault(key, DEFAULTS.getOrDefault(key, "auto"));
@@ -39,6 +51,7 @@ record Node(String name, Uplink uplink, Release release, Map<String, String> set
     List<String> collision() {
         return Stream.of(List.of("port", "device-port"), List.of("websocket", "join-port"))
                 .filter(keys -> setting(keys.getFirst()).equals(setting(keys.getLast())))
-                .findFirst().orElse(List.of());
+                .findFirst()
+                .orElse(List.of());
     }
 }

@@ -22,7 +22,8 @@ import warren.lab.WarrenNode;
 
 /// Performs the steps that an administrator would, on real nodes.
 record Operator(Testbed testbed) {
-    private static final Map<String, String> SUBNETS = Map.of("red", "10.100.200.0/24", "blue", "10.100.201.0/24");
+    private static final Map<String, String> SUBNETS =
+            Map.of("red", "10.100.200.0/24", "blue", "10.100.201.0/24");
 
     /// @param world the state before the step
     void perform(World world, Step step) {
@@ -35,8 +36,15 @@ record Operator(Testbed testbed) {
             case ATTACH -> startContainer(world.after(step).workload(step.subject()));
             case DETACH -> node.ask(agent -> agent.detach(new DetachRequest(step.subject())));
             case ADD_DEVICE -> addDevice(world.after(step).workload(step.subject()));
-            case REMOVE_DEVICE -> node.ask(agent -> agent.removeDevice(new DeviceRef(step.subject())));
-            case TRUST, DISTRUST -> node.ask(agent -> agent.trust(new TrustRequest(Testbed.PUBLIC_LAN, step.verb() == Step.Verb.DISTRUST)));
+            case REMOVE_DEVICE ->
+                    node.ask(agent -> agent.removeDevice(new DeviceRef(step.subject())));
+            case TRUST, DISTRUST ->
+                    node.ask(
+                            agent ->
+                                    agent.trust(
+                                            new TrustRequest(
+                                                    Testbed.PUBLIC_LAN,
+                                                    step.verb() == Step.Verb.DISTRUST)));
             case ROTATE_KEY -> node.ask(ControlClient::rotateKey);
             case ROTATE_SECRET -> node.ask(ControlClient::rotate);
             case RESTART -> {
@@ -78,29 +86,52 @@ record Operator(Testbed testbed) {
         Machine machine = testbed.site(container.node()).machine();
         machine.sh("ip netns add %1$s; ip -n %1$s link set lo up".formatted(container.name()));
         String address = attach(container, SUBNETS.get(container.network())).address();
-        testbed.startApplication(container.name(), machine.file("/run/netns/" + container.name()), withoutLength(address), "169.254.1.1");
+        testbed.startApplication(
+                container.name(),
+                machine.file("/run/netns/" + container.name()),
+                withoutLength(address),
+                "169.254.1.1");
     }
 
     /// The documented remedy for routes that were lost inside a container.
     void reattach(Workload container) {
-        testbed.node(container.node()).ask(agent -> agent.detach(new DetachRequest(container.name())));
-        testbed.application(container).moveTo(withoutLength(attach(container, SUBNETS.get(container.network())).address()));
+        testbed.node(container.node())
+                .ask(agent -> agent.detach(new DetachRequest(container.name())));
+        testbed.application(container)
+                .moveTo(
+                        withoutLength(
+                                attach(container, SUBNETS.get(container.network())).address()));
     }
 
     private Attachment attach(Workload container, @Nullable String subnet) {
         var request = new AttachRequest(container.name(), "/run/netns/" + container.name(), subnet);
-        return testbed.node(container.node()).ask(agent -> container.allow().isEmpty() ? agent.attach(request)
-                : agent.attachProtected(new ProtectedAttachRequest(request, container.allow())));
+        return testbed.node(container.node())
+                .ask(
+                        agent ->
+                                container.allow().isEmpty()
+                                        ? agent.attach(request)
+                                        : agent.attachProtected(
+                                                new ProtectedAttachRequest(
+                                                        request, container.allow())));
     }
 
     private void addDevice(Workload device) {
         Site gateway = testbed.site(device.node());
-        var request = new DeviceRequest(device.name(), SUBNETS.get(device.network()), null, null, false, null);
+        var request =
+                new DeviceRequest(
+                        device.name(), SUBNETS.get(device.network()), null, null, false, null);
         NewDevice added = gateway.node().ask(agent -> agent.addDevice(request));
         Laptop laptop = testbed.laptop(device.name());
         laptop.up(added.configuration());
-        String resolver = laptop.machine().sh("awk '/^nameserver/ { print $2; exit }' /etc/resolv.conf").strip();
-        testbed.startApplication(device.name(), laptop.machine().network(), withoutLength(added.device().address()), resolver);
+        String resolver =
+                laptop.machine()
+                        .sh("awk '/^nameserver/ { print $2; exit }' /etc/resolv.conf")
+                        .strip();
+        testbed.startApplication(
+                device.name(),
+                laptop.machine().network(),
+                withoutLength(added.device().address()),
+                resolver);
     }
 
     /// Waits until every member has acted, because from then on the node's traffic is forbidden.
@@ -109,7 +140,9 @@ record Operator(Testbed testbed) {
         issuer.ask(agent -> agent.evict(new NodeRequest(evicted)));
         for (Node member : world.nodes()) {
             WarrenNode node = testbed.node(member.name());
-            node.await("its tunnel drops " + evicted, _ -> !node.machine().sh("wg show all peers").contains(key));
+            node.await(
+                    "its tunnel drops " + evicted,
+                    _ -> !node.machine().sh("wg show all peers").contains(key));
         }
         Pause.of(Duration.ofSeconds(2)); // routes and the fast path follow the tunnel
     }
@@ -123,7 +156,12 @@ record Operator(Testbed testbed) {
         boolean accepted = !changed.collision().isEmpty() && !refuses(site, changed);
         site.configure(world.after(step).node(step.node()));
         site.node().startAgent();
-        return accepted ? List.of(new Violation(Violation.Rule.BAD_SETTINGS_ACCEPTED, "the agent did not refuse and name " + changed.collision())) : List.of();
+        return accepted
+                ? List.of(
+                        new Violation(
+                                Violation.Rule.BAD_SETTINGS_ACCEPTED,
+                                "the agent did not refuse and name " + changed.collision()))
+                : List.of();
     }
 
     private static boolean refuses(Site site, Node colliding) {
@@ -131,12 +169,15 @@ record Operator(Testbed testbed) {
         int logged = node.log().length();
         site.configure(colliding);
         node.launchAgent();
-        node.await("its agent answers or exits", agent -> !node.agent().isAlive() || agent.status() != null);
+        node.await(
+                "its agent answers or exits",
+                agent -> !node.agent().isAlive() || agent.status() != null);
         if (node.agent().isAlive()) {
             node.stopAgent("TERM");
             return false;
         }
-        return List.of(node.log().substring(logged).split("[^a-z-]+", -1)).containsAll(colliding.collision());
+        return List.of(node.log().substring(logged).split("[^a-z-]+", -1))
+                .containsAll(colliding.collision());
     }
 
     private static String withoutLength(String address) {

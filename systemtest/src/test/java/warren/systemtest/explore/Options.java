@@ -13,9 +13,21 @@ import java.util.SplittableRandom;
 ///
 /// @param minutes no scenario starts after this time
 /// @param replays step lists to run in place of generated scenarios
-record Options(long minutes, long seed, long count, int jobs, int slack, Release release, List<Path> replays, Path output,
-        boolean reduce, boolean keepGoing, boolean print, boolean verbose) {
-    static final String USAGE = """
+record Options(
+        long minutes,
+        long seed,
+        long count,
+        int jobs,
+        int slack,
+        Release release,
+        List<Path> replays,
+        Path output,
+        boolean reduce,
+        boolean keepGoing,
+        boolean print,
+        boolean verbose) {
+    static final String USAGE =
+            """
             usage: ./dev explore [MINUTES] [OPTION...]
 
               MINUTES          start scenarios for this long (default: 10, or no limit with --count)
@@ -40,7 +52,8 @@ record Options(long minutes, long seed, long count, int jobs, int slack, Release
             String word = words.next();
             switch (word) {
                 case "--keep-going", "--no-reduce", "--print", "--verbose" -> given.put(word, "");
-                case "--seed", "--count", "--jobs", "--release", "--slack", "--output" -> given.put(word, value(word, words));
+                case "--seed", "--count", "--jobs", "--release", "--slack", "--output" ->
+                        given.put(word, value(word, words));
                 case "--replay" -> replays.add(Path.of(value(word, words)));
                 default -> {
                     if (word.startsWith("-") || given.put("MINUTES", word) != null) {
@@ -50,13 +63,28 @@ record Options(long minutes, long seed, long count, int jobs, int slack, Release
             }
         }
         boolean print = given.containsKey("--print");
-        long count = number(given, "--count", 1, replays.isEmpty() ? (print ? 1 : Long.MAX_VALUE) : replays.size());
-        return new Options(number(given, "MINUTES", 1, count == Long.MAX_VALUE ? 10 : Long.MAX_VALUE),
-                number(given, "--seed", 0, new SplittableRandom().nextInt(1_000_000_000)), count,
-                Math.clamp(number(given, "--jobs", 1, 1), 1, 1000), Math.clamp(number(given, "--slack", 0, 0), 0, 86_400),
-                new Release(given.getOrDefault("--release", Release.CURRENT.name())), replays,
-                Path.of(given.getOrDefault("--output", System.getProperty("warren.checkout", "..") + "/target/explore")),
-                !given.containsKey("--no-reduce"), given.containsKey("--keep-going"), print, given.containsKey("--verbose"));
+        long count =
+                number(
+                        given,
+                        "--count",
+                        1,
+                        replays.isEmpty() ? (print ? 1 : Long.MAX_VALUE) : replays.size());
+        return new Options(
+                number(given, "MINUTES", 1, count == Long.MAX_VALUE ? 10 : Long.MAX_VALUE),
+                number(given, "--seed", 0, new SplittableRandom().nextInt(1_000_000_000)),
+                count,
+                Math.clamp(number(given, "--jobs", 1, 1), 1, 1000),
+                Math.clamp(number(given, "--slack", 0, 0), 0, 86_400),
+                new Release(given.getOrDefault("--release", Release.CURRENT.name())),
+                replays,
+                Path.of(
+                        given.getOrDefault(
+                                "--output",
+                                System.getProperty("warren.checkout", "..") + "/target/explore")),
+                !given.containsKey("--no-reduce"),
+                given.containsKey("--keep-going"),
+                print,
+                given.containsKey("--verbose"));
     }
 
     private static String value(String option, Iterator<String> words) {
@@ -69,7 +97,8 @@ record Options(long minutes, long seed, long count, int jobs, int slack, Release
     private static long number(Map<String, String> given, String name, long least, long fallback) {
         String text = given.get(name);
         if (text != null && (!text.matches("[0-9]{1,18}") || Long.parseLong(text) < least)) {
-            throw new IllegalArgumentException(name + " must be a whole number of at least " + least + ", not " + text);
+            throw new IllegalArgumentException(
+                    name + " must be a whole number of at least " + least + ", not " + text);
         }
         return text == null ? fallback : Long.parseLong(text);
     }

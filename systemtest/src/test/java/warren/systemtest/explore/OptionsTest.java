@@ -18,8 +18,10 @@ final class OptionsTest {
 
     @Test
     void mistakesAreRefused() {
-        for (String line : List.of("soon", "1 2", "--jobs 0", "--seed", "--fast", "--release 4000774")) {
-            assertThrows(IllegalArgumentException.class, () -> Options.parse(line.split(" ", -1)), line);
+        for (String line :
+                List.of("soon", "1 2", "--jobs 0", "--seed", "--fast", "--release 4000774")) {
+            assertThrows(
+                    IllegalArgumentException.class, () -> Options.parse(line.split(" ", -1)), line);
         }
     }
 }

@@ -42,8 +42,19 @@ final class PeerHistory {
 
     private static Stream<Violation> flapping(String what, Map<String, List<String>> all) {
         return all.entrySet().stream()
-                .filter(pair -> pair.getValue().stream().anyMatch(it -> Collections.frequency(pair.getValue(), it) >= FLAPPING))
-                .map(pair -> new Violation(Violation.Rule.UNSTABLE, what, pair.getKey() + ": " + pair.getValue()));
+                .filter(
+                        pair ->
+                                pair.getValue().stream()
+                                        .anyMatch(
+                                                it ->
+                                                        Collections.frequency(pair.getValue(), it)
+                                                                >= FLAPPING))
+                .map(
+                        pair ->
+                                new Violation(
+                                        Violation.Rule.UNSTABLE,
+                                        what,
+                                        pair.getKey() + ": " + pair.getValue()));
     }
 
     @Override

@@ -11,42 +11,59 @@ import java.util.stream.Stream;
 record Policy(World world) {
     boolean allows(Flow flow) {
         // A rule can admit a client by name only if the client's node confirms the name.
-        return !isRevoked(flow) && !isFiltered(flow)
-                && (flow.to().allow().isEmpty() || world.node(flow.from().node()).release().hasExtensions());
+        return !isRevoked(flow)
+                && !isFiltered(flow)
+                && (flow.to().allow().isEmpty()
+                        || world.node(flow.from().node()).release().hasExtensions());
     }
 
     Set<Flow> forbidden() {
-        return world.pairs().stream().flatMap(pair -> Stream.of(pair, pair.reversed()))
-                .filter(flow -> isRevoked(flow) || (isFiltered(flow) && !isUnguarded(flow))).collect(Collectors.toSet());
+        return world.pairs().stream()
+                .flatMap(pair -> Stream.of(pair, pair.reversed()))
+                .filter(flow -> isRevoked(flow) || (isFiltered(flow) && !isUnguarded(flow)))
+                .collect(Collectors.toSet());
     }
 
     /// The nodes between which VXLAN may pass. Peers need a moment to learn that trust has ended.
     List<String> vxlanNodes() {
-        return world.history().stream().filter(step -> step.verb() == Step.Verb.TRUST).map(Step::node).distinct()
-                .filter(node -> world.trusts(node) || world.recent().stream().anyMatch(it -> endsTrust(it, node))).toList();
+        return world.history().stream()
+                .filter(step -> step.verb() == Step.Verb.TRUST)
+                .map(Step::node)
+                .distinct()
+                .filter(
+                        node ->
+                                world.trusts(node)
+                                        || world.recent().stream()
+                                                .anyMatch(it -> endsTrust(it, node)))
+                .toList();
     }
 
     /// Either the ruleset or the routes keep plaintext off the underlay, but one must exist.
     boolean mayLeakPlaintext(String node) {
-        return world.recently(node, FaultKind.LOSE_RULES) && world.recently(node, FaultKind.LOSE_ROUTES);
+        return world.recently(node, FaultKind.LOSE_RULES)
+                && world.recently(node, FaultKind.LOSE_ROUTES);
     }
 
     private static boolean endsTrust(Step step, String node) {
-        return step.node().equals(node) && (step.verb() == Step.Verb.DISTRUST || step.verb() == Step.Verb.LEAVE);
+        return step.node().equals(node)
+                && (step.verb() == Step.Verb.DISTRUST || step.verb() == Step.Verb.LEAVE);
     }
 
     private boolean isRevoked(Flow flow) {
-        return flow.ends().stream().anyMatch(world::isRemoved) || world.isEvicted(flow.from().node()) != world.isEvicted(flow.to().node());
+        return flow.ends().stream().anyMatch(world::isRemoved)
+                || world.isEvicted(flow.from().node()) != world.isEvicted(flow.to().node());
     }
 
     private static boolean isFiltered(Flow flow) {
         String allow = flow.to().allow();
-        return !flow.from().network().equals(flow.to().network()) || !(allow.isEmpty() || allow.equals(flow.from().name()));
+        return !flow.from().network().equals(flow.to().network())
+                || !(allow.isEmpty() || allow.equals(flow.from().name()));
     }
 
     /// The receiving node filters. An earlier release can depend on the sender's ruleset too.
     private boolean isUnguarded(Flow flow) {
         return world.recently(flow.to().node(), FaultKind.LOSE_RULES)
-                || (world.isOlder(flow.to().node()) && world.recently(flow.from().node(), FaultKind.LOSE_RULES));
+                || (world.isOlder(flow.to().node())
+                        && world.recently(flow.from().node(), FaultKind.LOSE_RULES));
     }
 }

@@ -31,12 +31,15 @@ record Preconditions(World world) {
 
     private boolean permitNode(Step step) {
         Node node = world.after(step).node(step.node());
-        if (!isUnused(node.name()) || !world.isFaultless() || count(Step.Verb.NODE) == MAX_NODES
+        if (!isUnused(node.name())
+                || !world.isFaultless()
+                || count(Step.Verb.NODE) == MAX_NODES
                 || (node.isEntryPoint() && !canBeEntryPoint(node))) {
             return false;
         }
         boolean tested = node.release().equals(world.tested());
-        return world.nodes().isEmpty() ? node.isPublic() && tested
+        return world.nodes().isEmpty()
+                ? node.isPublic() && tested
                 : node.usesUdp() || (founder().isEntryPoint() && node.release().hasExtensions());
     }
 
@@ -44,7 +47,8 @@ record Preconditions(World world) {
         boolean extended = !world.isOlder(node.name()) && node.release().hasExtensions();
         return switch (step.verb()) {
             case ATTACH -> canAllocate(step) && (extended || !step.options().containsKey("allow"));
-            case ADD_DEVICE -> canAllocate(step) && extended && node.isPublic() && world.isFaultless();
+            case ADD_DEVICE ->
+                    canAllocate(step) && extended && node.isPublic() && world.isFaultless();
             case DETACH -> hosts(node, step.subject(), false);
             case REMOVE_DEVICE -> hosts(node, step.subject(), true);
             case TRUST -> node.isPublic() && !world.trusts(node.name());
@@ -54,8 +58,11 @@ record Preconditions(World world) {
             case ROTATE_SECRET -> count(Step.Verb.ROTATE_SECRET) < 3;
             case UPGRADE -> world.isOlder(node.name());
             case SET -> step.options().size() == 1 && permitSetting(node, step);
-            case EVICT -> isSettled() && world.nodes().size() > 2 && world.exists(step.subject())
-                    && !List.of(node.name(), founder().name()).contains(step.subject());
+            case EVICT ->
+                    isSettled()
+                            && world.nodes().size() > 2
+                            && world.exists(step.subject())
+                            && !List.of(node.name(), founder().name()).contains(step.subject());
             case INJECT -> !world.has(node.name(), step.fault()) && permitFault(node, step);
             default -> true;
         };
@@ -64,61 +71,93 @@ record Preconditions(World world) {
     private boolean permitSetting(Node node, Step step) {
         String key = step.options().keySet().iterator().next();
         Node changed = node.with(step.options());
-        if (world.isOlder(node.name()) || !node.release().knows(key) || changed.setting(key).equals(node.setting(key))) {
+        if (world.isOlder(node.name())
+                || !node.release().knows(key)
+                || changed.setting(key).equals(node.setting(key))) {
             return false;
         }
-        return !changed.collision().isEmpty() || switch (key) {
-            case "port" -> isSettled();
-            case "device-port" -> isSettled() && !world.isGateway(node.name());
-            case "websocket" -> isSettled() && (changed.isEntryPoint() ? canBeEntryPoint(changed) : !node.equals(founder()));
-            case "relay" -> !node.equals(founder());
-            case "transport" -> isSettled() && founder().isEntryPoint() && !node.isEntryPoint();
-            default -> true;
-        };
+        return !changed.collision().isEmpty()
+                || switch (key) {
+                    case "port" -> isSettled();
+                    case "device-port" -> isSettled() && !world.isGateway(node.name());
+                    case "websocket" ->
+                            isSettled()
+                                    && (changed.isEntryPoint()
+                                            ? canBeEntryPoint(changed)
+                                            : !node.equals(founder()));
+                    case "relay" -> !node.equals(founder());
+                    case "transport" ->
+                            isSettled() && founder().isEntryPoint() && !node.isEntryPoint();
+                    default -> true;
+                };
     }
 
     private boolean permitFault(Node node, Step step) {
         String peer = step.option("peer", "");
         // The model assumes that all members know each other's addresses and entry points.
-        if (world.recently(Step.Verb.NODE) || world.recently(Step.Verb.SET) || world.recently(Step.Verb.EVICT)
-                || peer.equals(node.name()) || !(peer.isEmpty() || world.exists(peer))) {
+        if (world.recently(Step.Verb.NODE)
+                || world.recently(Step.Verb.SET)
+                || world.recently(Step.Verb.EVICT)
+                || peer.equals(node.name())
+                || !(peer.isEmpty() || world.exists(peer))) {
             return false;
         }
         return switch (step.fault()) {
             case DROP_VXLAN_PORT, TAKE_VXLAN_PORT -> world.trusts(node.name());
             case DROP_DEVICE_PORT, TAKE_DEVICE_PORT -> world.isGateway(node.name());
             case TAKE_HTTPS_PORT -> node.isEntryPoint();
-            case DROP_HTTPS, FREEZE_WEBSOCKET, KILL_WEBSOCKET -> node.isEntryPoint() || !node.usesUdp();
+            case DROP_HTTPS, FREEZE_WEBSOCKET, KILL_WEBSOCKET ->
+                    node.isEntryPoint() || !node.usesUdp();
             case TAKE_RELAY_PORT, FREEZE_RELAY, KILL_RELAY -> node.isPublic();
             case DROP_LARGE -> node.usesUdp() && step.options().containsKey("above");
-            case DROP_UDP, DROP_TUNNEL_PORT, DROP_RELAY_PORT, DROP_WIREGUARD, DROP_HANDSHAKES, HEAVY_LOSS -> node.usesUdp();
-            default -> !step.fault().isInContainer() || hosts(node, step.option("container", ""), false);
+            case DROP_UDP,
+                    DROP_TUNNEL_PORT,
+                    DROP_RELAY_PORT,
+                    DROP_WIREGUARD,
+                    DROP_HANDSHAKES,
+                    HEAVY_LOSS ->
+                    node.usesUdp();
+            default ->
+                    !step.fault().isInContainer()
+                            || hosts(node, step.option("container", ""), false);
         };
     }
 
     /// Commands may be refused on a broken host, and a reboot would end some of its faults.
     private boolean isOperable(String node) {
-        return world.exists(node) && !world.isEvicted(node)
-                && world.faultsOn(node).stream().allMatch(it -> it.fault().group == FaultKind.Group.FILTER);
+        return world.exists(node)
+                && !world.isEvicted(node)
+                && world.faultsOn(node).stream()
+                        .allMatch(it -> it.fault().group == FaultKind.Group.FILTER);
     }
 
     /// Both sides of a partition could claim the same part of an isolated network.
     private boolean canAllocate(Step step) {
-        return isUnused(step.subject()) && (world.isFaultless() || !step.options().containsKey("network"));
+        return isUnused(step.subject())
+                && (world.isFaultless() || !step.options().containsKey("network"));
     }
 
     private boolean canBeEntryPoint(Node node) {
-        return node.isPublic() && node.usesUdp() && node.setting("websocket").equals("443")
-                && node.release().equals(world.tested()) && node.release().hasExtensions();
+        return node.isPublic()
+                && node.usesUdp()
+                && node.setting("websocket").equals("443")
+                && node.release().equals(world.tested())
+                && node.release().hasExtensions();
     }
 
     private boolean hosts(Node node, String name, boolean device) {
-        return world.workloads().stream().anyMatch(it -> it.name().equals(name) && it.node().equals(node.name())
-                && it.isDevice() == device && !world.isRemoved(it));
+        return world.workloads().stream()
+                .anyMatch(
+                        it ->
+                                it.name().equals(name)
+                                        && it.node().equals(node.name())
+                                        && it.isDevice() == device
+                                        && !world.isRemoved(it));
     }
 
     private boolean isUnused(String name) {
-        return world.history().stream().noneMatch(it -> it.node().equals(name) || it.subject().equals(name));
+        return world.history().stream()
+                .noneMatch(it -> it.node().equals(name) || it.subject().equals(name));
     }
 
     private boolean isSettled() {

@@ -36,7 +36,11 @@ final class ReportJudge {
         Set<List<Object>> kinds = new HashSet<>();
         for (Timeline.Attempt attempt : traffic) {
             Flow flow = attempt.flow();
-            if (kinds.add(List.of(Set.copyOf(flow.nodes()), attempt.result(), flow.from().isDevice() || flow.to().isDevice()))) {
+            if (kinds.add(
+                    List.of(
+                            Set.copyOf(flow.nodes()),
+                            attempt.result(),
+                            flow.from().isDevice() || flow.to().isDevice()))) {
                 judge.judgeFlow(flow, attempt.result());
             }
         }
@@ -46,7 +50,12 @@ final class ReportJudge {
     private void judgeNode(String node) {
         if (world.isFaultless()) {
             List<Finding> findings = reports.status(node);
-            findings.forEach(it -> add(Violation.Rule.UNHEALTHY, it.code(), "status on " + node + ": " + it.line()));
+            findings.forEach(
+                    it ->
+                            add(
+                                    Violation.Rule.UNHEALTHY,
+                                    it.code(),
+                                    "status on " + node + ": " + it.line()));
             status.put(node, findings);
             judgeDoctor(node);
         } else if (isJudged(node)) {
@@ -62,7 +71,15 @@ final class ReportJudge {
         }
         Explanation doctor = reports.doctor(node);
         if (!doctor.good()) {
-            add(Violation.Rule.UNHEALTHY, cause(doctor), "doctor on " + node + ": " + doctor.verdict() + " " + doctor.findings().stream().map(Finding::cause).toList());
+            add(
+                    Violation.Rule.UNHEALTHY,
+                    cause(doctor),
+                    "doctor on "
+                            + node
+                            + ": "
+                            + doctor.verdict()
+                            + " "
+                            + doctor.findings().stream().map(Finding::cause).toList());
         }
     }
 
@@ -71,10 +88,15 @@ final class ReportJudge {
             if (paths.supports(flow) && flow.nodes().stream().allMatch(this::isJudged)) {
                 Explanation why = why(flow);
                 if (!why.good()) {
-                    add(Violation.Rule.FALSE_BLAME, cause(why), flow + " works, but why says: " + why.verdict());
+                    add(
+                            Violation.Rule.FALSE_BLAME,
+                            cause(why),
+                            flow + " works, but why says: " + why.verdict());
                 }
             }
-        } else if (!world.faults().isEmpty() && flow.nodes().stream().noneMatch(world::isOlder) && flow.nodes().stream().anyMatch(this::isJudged)) {
+        } else if (!world.faults().isEmpty()
+                && flow.nodes().stream().noneMatch(world::isOlder)
+                && flow.nodes().stream().anyMatch(this::isJudged)) {
             requireReport(flow);
             requireExplanation(flow, result);
         }
@@ -84,10 +106,17 @@ final class ReportJudge {
         if (flow.ends().stream().anyMatch(this::looksSwitchedOff)) {
             return;
         }
-        List<String> codes = flow.nodes().stream().flatMap(node -> status.getOrDefault(node, List.of()).stream()).map(Finding::code).toList();
+        List<String> codes =
+                flow.nodes().stream()
+                        .flatMap(node -> status.getOrDefault(node, List.of()).stream())
+                        .map(Finding::code)
+                        .toList();
         Optional<String> required = blame.requiredCode(flow);
         if (!required.map(codes::contains).orElse(!codes.isEmpty())) {
-            add(Violation.Rule.UNREPORTED, required.orElse(""), flow + " fails, and status at its ends reports " + codes);
+            add(
+                    Violation.Rule.UNREPORTED,
+                    required.orElse(""),
+                    flow + " fails, and status at its ends reports " + codes);
         }
     }
 
@@ -100,9 +129,16 @@ final class ReportJudge {
             if (isJudged(node) && new Policy(world).allows(direction) && !isNew(direction.to())) {
                 Explanation why = why(direction);
                 verdicts.add(why.verdict());
-                located |= (!why.good() || result == Timeline.Result.LOOKUP_FAILED) && why.findings().stream().anyMatch(it -> blame.locates(node, it));
-                if (cause(why).equals("peer-unreachable") && !world.node(node).usesUdp() && !paths.reachesEntryPoint(world.node(node))) {
-                    add(Violation.Rule.UNEXPLAINED, "entry-point", node + " reaches no entry point, but why says: " + why.verdict());
+                located |=
+                        (!why.good() || result == Timeline.Result.LOOKUP_FAILED)
+                                && why.findings().stream().anyMatch(it -> blame.locates(node, it));
+                if (cause(why).equals("peer-unreachable")
+                        && !world.node(node).usesUdp()
+                        && !paths.reachesEntryPoint(world.node(node))) {
+                    add(
+                            Violation.Rule.UNEXPLAINED,
+                            "entry-point",
+                            node + " reaches no entry point, but why says: " + why.verdict());
                 }
             } else if (isJudged(node)) {
                 located |= status.get(node).stream().anyMatch(it -> blame.locates(node, it));
@@ -122,13 +158,21 @@ final class ReportJudge {
     }
 
     private void audit(String command, String node, List<Finding> findings) {
-        findings.stream().filter(it -> !blame.justifies(node, it))
-                .forEach(it -> add(Violation.Rule.FALSE_BLAME, it.code(), command + " on " + node + ": " + it.line()));
+        findings.stream()
+                .filter(it -> !blame.justifies(node, it))
+                .forEach(
+                        it ->
+                                add(
+                                        Violation.Rule.FALSE_BLAME,
+                                        it.code(),
+                                        command + " on " + node + ": " + it.line()));
     }
 
     /// A device whose packets never reach its gateway is no problem of the gateway.
     private boolean looksSwitchedOff(Workload workload) {
-        return workload.isDevice() && !paths.isAttached(workload) && !world.has(workload.node(), FaultKind.TAKE_DEVICE_PORT);
+        return workload.isDevice()
+                && !paths.isAttached(workload)
+                && !world.has(workload.node(), FaultKind.TAKE_DEVICE_PORT);
     }
 
     /// The other side of a partition has not heard of a container that was attached during it.
@@ -141,7 +185,9 @@ final class ReportJudge {
     }
 
     private static String cause(Explanation explanation) {
-        return explanation.good() || explanation.findings().isEmpty() ? "" : explanation.findings().getFirst().code();
+        return explanation.good() || explanation.findings().isEmpty()
+                ? ""
+                : explanation.findings().getFirst().code();
     }
 
     private void add(Violation.Rule rule, String detail, String text) {

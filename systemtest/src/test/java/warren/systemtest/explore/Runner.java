@@ -47,13 +47,15 @@ final class Runner {
         return failures;
     }
 
-    private List<Violation> perform(Testbed testbed, Injector injector, LeakJudge leaks, World world, Step step) {
+    private List<Violation> perform(
+            Testbed testbed, Injector injector, LeakJudge leaks, World world, Step step) {
         List<Violation> violations = new ArrayList<>();
         try {
             leaks.expect(world, world.after(step));
             switch (step.verb()) {
                 case CHECK -> {
-                    violations.addAll(new Check(testbed, world, step, options.slack()).run(this::note));
+                    violations.addAll(
+                            new Check(testbed, world, step, options.slack()).run(this::note));
                     violations.addAll(leaks.verdict(world));
                 }
                 case INJECT -> injector.inject(world, step);
@@ -62,7 +64,11 @@ final class Runner {
                 default -> new Operator(testbed).perform(world, step);
             }
         } catch (LabException e) {
-            violations.add(new Violation(Violation.Rule.STEP_FAILED, Labels.of(step.verb()), e.getMessage().lines().limit(4).collect(Collectors.joining(" | "))));
+            violations.add(
+                    new Violation(
+                            Violation.Rule.STEP_FAILED,
+                            Labels.of(step.verb()),
+                            e.getMessage().lines().limit(4).collect(Collectors.joining(" | "))));
         }
         return violations;
     }
@@ -73,12 +79,17 @@ final class Runner {
         int known = failures.size();
         for (Violation violation : violations) {
             note("  FAILED " + violation);
-            if (failures.stream().noneMatch(it -> it.violation().signature().equals(violation.signature()))) {
+            if (failures.stream()
+                    .noneMatch(it -> it.violation().signature().equals(violation.signature()))) {
                 failures.add(new Failure(steps, violation));
             }
         }
         if (directory != null && failures.size() > known) {
-            note("  load average %.1f".formatted(ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()));
+            note(
+                    "  load average %.1f"
+                            .formatted(
+                                    ManagementFactory.getOperatingSystemMXBean()
+                                            .getSystemLoadAverage()));
             new Evidence(directory.resolve("step-" + steps.size())).collect(testbed, world);
         }
     }

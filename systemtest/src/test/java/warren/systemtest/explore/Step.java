@@ -59,7 +59,8 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
         Map<String, String> options = new TreeMap<>();
         for (String word : Arrays.copyOfRange(words, 1, words.length)) {
             String[] parts = word.split("=", 2);
-            if (!WORD.matcher(word).matches() || (parts.length == 2 && !verb.options.contains(parts[0]))) {
+            if (!WORD.matcher(word).matches()
+                    || (parts.length == 2 && !verb.options.contains(parts[0]))) {
                 throw new IllegalArgumentException("unexpected '" + word + "' in: " + line);
             }
             if (parts.length == 1) {
@@ -67,11 +68,13 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
             } else if (parts[1].matches(values(parts[0]))) {
                 options.put(parts[0], parts[1]);
             } else {
-                throw new IllegalArgumentException(parts[0] + " must match " + values(parts[0]) + " in: " + line);
+                throw new IllegalArgumentException(
+                        parts[0] + " must match " + values(parts[0]) + " in: " + line);
             }
         }
         if (operands.size() != verb.operands) {
-            throw new IllegalArgumentException("expected " + verb.operands + " operands in: " + line);
+            throw new IllegalArgumentException(
+                    "expected " + verb.operands + " operands in: " + line);
         }
         operands.addAll(List.of("", ""));
         return new Step(verb, operands.get(0), operands.get(1), options);
@@ -90,7 +93,11 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
 
     /// Reads one step per line. `#` starts a comment.
     static List<Step> parseAll(String text) {
-        return text.lines().map(line -> line.split("#", 2)[0]).filter(line -> !line.isBlank()).map(Step::parse).toList();
+        return text.lines()
+                .map(line -> line.split("#", 2)[0])
+                .filter(line -> !line.isBlank())
+                .map(Step::parse)
+                .toList();
     }
 
     static String format(List<Step> steps) {
@@ -118,7 +125,8 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
 
     @Override
     public String toString() {
-        StringBuilder line = new StringBuilder(String.join(" ", Labels.of(verb), node, subject).strip());
+        StringBuilder line =
+                new StringBuilder(String.join(" ", Labels.of(verb), node, subject).strip());
         options.forEach((key, value) -> line.append(' ').append(key).append('=').append(value));
         return line.toString();
     }

@@ -38,11 +38,14 @@ final class Testbed implements AutoCloseable {
     private int laptops;
 
     Testbed() {
-        internet.bridge().sh("ip addr add " + GATEWAY + "/24 dev br0; sysctl -qw net.ipv4.ip_forward=1");
+        internet.bridge()
+                .sh("ip addr add " + GATEWAY + "/24 dev br0; sysctl -qw net.ipv4.ip_forward=1");
     }
 
     static String launcher(Release release) {
-        return release.equals(Release.CURRENT) ? Dist.launcher() : Fixtures.path("old-release", release.name());
+        return release.equals(Release.CURRENT)
+                ? Dist.launcher()
+                : Fixtures.path("old-release", release.name());
     }
 
     /// Installs a node without starting its agent.
@@ -51,21 +54,42 @@ final class Testbed implements AutoCloseable {
         String launcher = launcher(node.release());
         Site site;
         if (node.isPublic()) {
-            site = new Site(new WarrenNode(internet.machine(node.name(), number), launcher), internet, number, number, GATEWAY);
+            site =
+                    new Site(
+                            new WarrenNode(internet.machine(node.name(), number), launcher),
+                            internet,
+                            number,
+                            number,
+                            GATEWAY);
             site.addDefaultRoute();
         } else {
             Office office = office(node.uplink(), number);
-            site = new Site(new WarrenNode(office.machine(node.name(), 2), launcher), office.lan(), 2, 10 + number, "10." + number + ".0.1");
+            site =
+                    new Site(
+                            new WarrenNode(office.machine(node.name(), 2), launcher),
+                            office.lan(),
+                            2,
+                            10 + number,
+                            "10." + number + ".0.1");
         }
         sites.put(node.name(), site);
-        site.machine().sh(NO_OFFLOADS + "; rm -f /etc/resolv.conf; echo nameserver " + site.gateway() + " >/etc/resolv.conf");
+        site.machine()
+                .sh(
+                        NO_OFFLOADS
+                                + "; rm -f /etc/resolv.conf; echo nameserver "
+                                + site.gateway()
+                                + " >/etc/resolv.conf");
         site.configure(node);
         Wiretap.install(site);
         return site;
     }
 
     private Office office(Uplink uplink, int number) {
-        Office office = Office.on(internet, number, uplink.passesUdp() ? Nat.valueOf(uplink.name()) : Nat.PORT_RESTRICTED);
+        Office office =
+                Office.on(
+                        internet,
+                        number,
+                        uplink.passesUdp() ? Nat.valueOf(uplink.name()) : Nat.PORT_RESTRICTED);
         offices.add(office);
         if (uplink == Uplink.HTTPS_ONLY) {
             office.allowOnlyHttps();

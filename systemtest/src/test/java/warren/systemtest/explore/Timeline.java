@@ -11,7 +11,11 @@ final class Timeline {
     /// How long a missed deadline is observed further, to tell late traffic from none.
     private static final int OVERTIME = 30;
 
-    enum Result { PASSED, LOOKUP_FAILED, TRANSFER_FAILED }
+    enum Result {
+        PASSED,
+        LOOKUP_FAILED,
+        TRANSFER_FAILED
+    }
 
     record Attempt(Flow flow, int start, Result result) {}
 
@@ -41,13 +45,17 @@ final class Timeline {
             return now >= watch;
         }
         int streak = lastFailure() + 1;
-        return streak < attempts.size() ? now - attempts.get(streak).start() >= watch : now >= deadline + OVERTIME;
+        return streak < attempts.size()
+                ? now - attempts.get(streak).start() >= watch
+                : now >= deadline + OVERTIME;
     }
 
     /// The latest attempt, if the one before it had the same result.
     synchronized Optional<Attempt> settled() {
         int count = attempts.size();
-        return count >= 2 && attempts.get(count - 2).result() == attempts.getLast().result() ? Optional.of(attempts.getLast()) : Optional.empty();
+        return count >= 2 && attempts.get(count - 2).result() == attempts.getLast().result()
+                ? Optional.of(attempts.getLast())
+                : Optional.empty();
     }
 
     synchronized Optional<Violation> verdict() {
@@ -56,11 +64,17 @@ final class Timeline {
             return Optional.empty();
         }
         Attempt failure = attempts.get(index);
-        boolean hadRecovered = attempts.subList(0, index).stream().filter(it -> it.flow().equals(failure.flow()))
-                .anyMatch(it -> it.result() == Result.PASSED);
-        Violation.Rule missed = index == attempts.size() - 1 ? Violation.Rule.NO_TRAFFIC : Violation.Rule.LATE;
-        return Optional.of(new Violation(hadRecovered ? Violation.Rule.UNSTABLE : missed, Labels.of(failure.result()),
-                "%s must work after %d s: %s".formatted(failure.flow(), deadline, this)));
+        boolean hadRecovered =
+                attempts.subList(0, index).stream()
+                        .filter(it -> it.flow().equals(failure.flow()))
+                        .anyMatch(it -> it.result() == Result.PASSED);
+        Violation.Rule missed =
+                index == attempts.size() - 1 ? Violation.Rule.NO_TRAFFIC : Violation.Rule.LATE;
+        return Optional.of(
+                new Violation(
+                        hadRecovered ? Violation.Rule.UNSTABLE : missed,
+                        Labels.of(failure.result()),
+                        "%s must work after %d s: %s".formatted(failure.flow(), deadline, this)));
     }
 
     private int lastFailure() {

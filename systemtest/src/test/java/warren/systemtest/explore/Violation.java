@@ -6,7 +6,17 @@ package warren.systemtest.explore;
 /// @param detail distinguishes failures under one rule, such as a problem code; may be empty
 record Violation(Rule rule, String detail, String text) {
     enum Rule {
-        NO_TRAFFIC, LATE, UNSTABLE, UNREPORTED, UNEXPLAINED, FALSE_BLAME, UNHEALTHY, FORBIDDEN, PLAINTEXT, BAD_SETTINGS_ACCEPTED, STEP_FAILED
+        NO_TRAFFIC,
+        LATE,
+        UNSTABLE,
+        UNREPORTED,
+        UNEXPLAINED,
+        FALSE_BLAME,
+        UNHEALTHY,
+        FORBIDDEN,
+        PLAINTEXT,
+        BAD_SETTINGS_ACCEPTED,
+        STEP_FAILED
     }
 
     Violation(Rule rule, String text) {

@@ -8,7 +8,8 @@ import warren.lab.Lan;
 /// on the node's switch port, ahead of any injected filter.
 final class Wiretap {
     /// The offset of 160 bytes lies behind all headers, even with VXLAN.
-    private static final String RULES = """
+    private static final String RULES =
+            """
             table bridge wiretap {
               set trusting { type ipv4_addr; }
               counter PORT { }
@@ -18,23 +19,32 @@ final class Wiretap {
                 iifname PORT @nh,1280,128 0xFILLER counter name PORT
               }
             }
-            """.replace("FILLER", Integer.toHexString(Application.FILLER).repeat(16));
+            """
+                    .replace("FILLER", Integer.toHexString(Application.FILLER).repeat(16));
 
     private Wiretap() {}
 
     static void install(Site site) {
-        site.lan().bridge().runWithInput(RULES.replace("PORT", site.switchPort()), "nft", "-f", "-").orFail();
+        site.lan()
+                .bridge()
+                .runWithInput(RULES.replace("PORT", site.switchPort()), "nft", "-f", "-")
+                .orFail();
     }
 
     static void allowVxlan(Lan lan, List<Site> between) {
         StringBuilder script = new StringBuilder("flush set bridge wiretap trusting\n");
-        between.forEach(site -> script.append("add element bridge wiretap trusting { %s }\n".formatted(site.publicIpv4())));
+        between.forEach(
+                site ->
+                        script.append(
+                                "add element bridge wiretap trusting { %s }\n"
+                                        .formatted(site.publicIpv4())));
         lan.bridge().runWithInput(script.toString(), "nft", "-f", "-").orFail();
     }
 
     /// The number of plaintext packets since the last call.
     static long takeCount(Site site) {
-        String counter = site.lan().bridge().sh("nft reset counter bridge wiretap " + site.switchPort());
+        String counter =
+                site.lan().bridge().sh("nft reset counter bridge wiretap " + site.switchPort());
         return Long.parseLong(counter.replaceAll("(?s).*packets (\\d+).*", "$1"));
     }
 }

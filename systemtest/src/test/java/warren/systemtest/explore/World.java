@@ -39,15 +39,31 @@ final class World {
             recent.add(step);
         }
         switch (step.verb()) {
-            case NODE -> nodes.put(name, new Node(name, Labels.parse(Uplink.class, step.subject()),
-                    new Release(step.option("release", tested.name())), step.without("release").options()));
-            case ATTACH, ADD_DEVICE -> workloads.put(step.subject(), new Workload(step.subject(), name,
-                    step.verb() == Step.Verb.ADD_DEVICE, step.option("network", "default"), step.option("allow", "")));
+            case NODE ->
+                    nodes.put(
+                            name,
+                            new Node(
+                                    name,
+                                    Labels.parse(Uplink.class, step.subject()),
+                                    new Release(step.option("release", tested.name())),
+                                    step.without("release").options()));
+            case ATTACH, ADD_DEVICE ->
+                    workloads.put(
+                            step.subject(),
+                            new Workload(
+                                    step.subject(),
+                                    name,
+                                    step.verb() == Step.Verb.ADD_DEVICE,
+                                    step.option("network", "default"),
+                                    step.option("allow", "")));
             case DETACH -> workloads.remove(step.subject());
             case REMOVE_DEVICE -> removedDevices.add(step.subject());
             case TRUST -> trusting.add(name);
             case DISTRUST -> trusting.remove(name);
-            case UPGRADE -> nodes.put(name, new Node(name, node(name).uplink(), tested, node(name).settings()));
+            case UPGRADE ->
+                    nodes.put(
+                            name,
+                            new Node(name, node(name).uplink(), tested, node(name).settings()));
             case SET -> configure(node(name).with(step.options()));
             case EVICT -> evicted.add(step.subject());
             case LEAVE -> remove(name);
@@ -56,7 +72,8 @@ final class World {
                     faults.add(step);
                 }
             }
-            case REPAIR -> faults.removeIf(it -> it.node().equals(name) && it.injects(step.fault()));
+            case REPAIR ->
+                    faults.removeIf(it -> it.node().equals(name) && it.injects(step.fault()));
             case CHECK -> {
                 if (isFaultless()) {
                     recent.clear();
@@ -131,14 +148,17 @@ final class World {
         return List.copyOf(workloads.values());
     }
 
-    Workload workload(String name) { return Objects.requireNonNull(workloads.get(name), name); }
+    Workload workload(String name) {
+        return Objects.requireNonNull(workloads.get(name), name);
+    }
 
-boolean isRemoved(Workload device) {
+    boolean isRemoved(Workload device) {
         return removedDevices.contains(device.name());
     }
 
     boolean isGateway(String node) {
-        return workloads().stream().anyMatch(it -> it.isDevice() && it.node().equals(node) && !isRemoved(it));
+        return workloads().stream()
+                .anyMatch(it -> it.isDevice() && it.node().equals(node) && !isRemoved(it));
     }
 
     /// One flow for each pair of workloads, from the older to the newer.

@@ -16,7 +16,10 @@ final class Worlds {
 
     /// A public node `alder`, and `birch` and `cedar`, with the containers `a`, `b` and `c`.
     static World cluster(String alderOptions, String birch, String cedar, String then) {
-        List<Step> steps = steps("node alder public %s; node birch %s; node cedar %s; attach alder a; attach birch b; attach cedar c; check; %s".formatted(alderOptions, birch, cedar, then));
+        List<Step> steps =
+                steps(
+                        "node alder public %s; node birch %s; node cedar %s; attach alder a; attach birch b; attach cedar c; check; %s"
+                                .formatted(alderOptions, birch, cedar, then));
         assertEquals(steps, Preconditions.prune(Release.CURRENT, steps));
         return new World(Release.CURRENT, steps);
     }
