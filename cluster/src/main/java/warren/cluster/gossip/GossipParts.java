@@ -62,7 +62,7 @@ final class GossipParts {
         this.networks = new NetworkExchange(context);
         this.initialSync = new InitialSync(context, detector, antiEntropy);
         this.recovery = new Recovery(context, table);
-        this.memberImport = new MemberImport(context, table, rollCalls);
+        this.memberImport = new MemberImport(context, table, rollCalls, detector);
         this.secrets = new Secrets(context, table, memberImport, held);
         this.receiver = new GossipReceiver(this, new UpdateHandler(this, verifier));
     }

@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 
@@ -12,8 +13,14 @@ final class MemberImport {
     private final Roster roster;
     private final MemberTable table;
     private final RollCalls rollCalls;
+    private final FailureDetector detector;
 
-    MemberImport(GossipContext context, MemberTable table, RollCalls rollCalls) {
+    MemberImport(
+            GossipContext context,
+            MemberTable table,
+            RollCalls rollCalls,
+            FailureDetector detector) {
+        this.detector = detector;
         this.self = context.self();
         this.roster = context.roster();
         this.table = table;
@@ -25,7 +32,16 @@ final class MemberImport {
         boolean forward =
                 nodes.size() <= GossipLayout.MAX_RUMOURED_NODES; // a full table is not spread
         int contradicted = 0;
+        int pinged = 0;
         for (KnownNode node : nodes) {
+            MemberEntry dead = wouldRevive(node);
+            if (dead != null) {
+                // Only one end pings, because handshakes that cross cancel each other.
+                if (self.id.compareTo(dead.id) < 0 && pinged++ < GossipLayout.RING_PEERS) {
+                    detector.ping(dead);
+                }
+                continue;
+            }
             boolean conflicting = contradictsLocalState(node);
             contradicted += conflicting ? 1 : 0;
             table.learn(
@@ -37,6 +53,20 @@ final class MemberImport {
         if (!forward && contradicted >= GossipLayout.ROLL_CALL_AT) {
             rollCalls.call(nowNanos); // the answer came from the other side of a partition
         }
+    }
+
+    /// The entry of a dead node that the other side lists as running with the same record;
+    /// otherwise
+    /// null. An exchange outside the tunnel does not show that the node is reachable again.
+    private @Nullable MemberEntry wouldRevive(KnownNode node) {
+        MemberEntry known = roster.get(node.record().id());
+        boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
+        return running
+                        && known != null
+                        && known.state == MemberState.DEAD
+                        && known.record.equals(node.record())
+                ? known
+                : null;
     }
 
     private boolean contradictsLocalState(KnownNode node) {
