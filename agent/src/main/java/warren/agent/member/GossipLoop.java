@@ -289,6 +289,7 @@ public final class GossipLoop implements KeyPublisher {
                     gossip.welcomed(joined, host.nanoTime());
                     publishView();
                     records.saveRecords();
+                    secrets.save(); // now, so that the caller sees a new secret
                 });
     }
 

@@ -124,9 +124,14 @@ public final class Rejoiner {
         JoinFailure reason = null;
         for (JoinAddress address : addresses) {
             try {
+                int newest = gossip.keyring().newest().tag();
                 JoinDialer.Welcome welcome = join(address, gossip.keyring().secrets());
                 refusals.notRefusedAt(address);
-                return accept(welcome);
+                accept(welcome);
+                if (gossip.keyring().newest().tag() != newest) {
+                    presentNewSecret(address);
+                }
+                return welcome;
             } catch (JoinDialer.NotJoinedException e) {
                 if (e.reason() == JoinFailure.WRONG_SECRET) {
                     identify(address, expected);
@@ -146,6 +151,17 @@ public final class Rejoiner {
         }
         throw new JoinDialer.NotJoinedException(
                 (reason == null ? JoinDialer.NO_ANSWER : "") + String.join(", ", failures), reason);
+    }
+
+    /// Gives the member the record that lists the secret just received. Until it has that record,
+    /// the
+    /// two derive different preshared keys, so the record cannot travel through the tunnel.
+    private void presentNewSecret(JoinAddress address) {
+        try {
+            join(address, gossip.keyring().secrets());
+        } catch (JoinDialer.NotJoinedException e) { // the member tries the new secret later
+            LOG.log(Level.DEBUG, "new record not delivered reason={0}", e.getMessage());
+        }
     }
 
     private interface Exchange {
