@@ -22,6 +22,8 @@ module warren.linux {
             warren.agent;
     exports warren.linux.conntrack to
             warren.agent;
+    exports warren.linux.icmp to
+            warren.agent;
     exports warren.linux.tc to
             warren.agent;
 }
