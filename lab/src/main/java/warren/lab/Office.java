@@ -66,6 +66,11 @@ public final class Office implements AutoCloseable {
         restrict("tcp dport 443 accept; tcp sport 443 accept");
     }
 
+    /// Drops WireGuard's handshakes and data by their first four bytes, and passes all other UDP.
+    public void filterWireguard() {
+        restrict("meta l4proto udp @th,64,32 { 0x01000000, 0x02000000, 0x04000000 } drop; accept");
+    }
+
     public void allowNothing() {
         restrict("");
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
@@ -25,6 +26,7 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
             List<Member> members,
             Function<NodeId, Contact> contacts,
             Map<NodeId, Long> unanswered,
+            Predicate<NodeId> carriesTraffic,
             Instant now,
             long nowNanos) {
         List<SilentPeer> silent = new ArrayList<>();
@@ -38,6 +40,9 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
             }
             if (member.state() == MemberState.DEAD) {
                 since = earlier(since, now.minusNanos(nowNanos - member.stateSinceNanos()));
+            }
+            if (!carriesTraffic.test(member.id())) {
+                since = earlier(since, now);
             }
             if (since != null) {
                 silent.add(new SilentPeer(member, since));

@@ -104,7 +104,10 @@ record Diagnosis(
 
     private @Nullable Finding cause(@Nullable Finding silence) {
         boolean agent = peer.has(Fact.AGENT_REPLY);
-        if (!peer.isConnected() || (target == null && !agent)) {
+        if (!peer.isConnected()
+                || (target == null && !agent)
+                || peer.has(Fact.SMALL_ONLY)
+                || peer.has(Fact.LOSSY)) {
             return Objects.requireNonNull(silence);
         }
         if (agent && !path.large) {

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import warren.agent.host.DiagnosticDatagram;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.peer.PathLoop;
@@ -66,16 +66,8 @@ record DiagnosticClient(Host host, LiveMap map, PathLoop paths, DiagnosticTransp
     ///
     /// @param length without IP and UDP headers
     boolean echoes(Member member, int length, Duration timeout) {
-        byte[] json = MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null).json();
-        byte[] request = padded(json, length - DiagnosticTransport.HEADER);
+        byte[] request = DiagnosticDatagram.echo(length);
         return transport.request(member.address(), request, timeout) != null;
-    }
-
-    /// Appends spaces, which JSON ignores. Never shortens.
-    static byte[] padded(byte[] json, int length) {
-        byte[] padded = Arrays.copyOf(json, Math.max(length, json.length));
-        Arrays.fill(padded, json.length, padded.length, (byte) ' ');
-        return padded;
     }
 
     /// Starts work on its own thread.

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import warren.agent.host.DiagnosticDatagram;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
@@ -62,7 +63,7 @@ record DiagnosticHandler(
         String target = request.target();
         return switch (request.ask()) {
             case ECHO ->
-                    DiagnosticClient.padded(
+                    DiagnosticDatagram.padded(
                             new ContainerStatus("", localChecks.hostAddress()).json(), json.length);
             case WHY -> why(request.node(), Objects.requireNonNullElse(target, ""));
             case SIDE ->

@@ -4,9 +4,7 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,22 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.AgentSocket;
+import warren.agent.host.DiagnosticDatagram;
 import warren.agent.host.Host;
 import warren.net.IpAddress;
 
 /// Exchanges requests and responses with other members' agents, over UDP inside the tunnel.
 /// Thread-safe.
-///
-/// ```
-/// u8 1 for a request, 2 for its response | u64 number | JSON
-/// ```
 final class DiagnosticTransport {
     private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
-
-    static final int HEADER = 9;
-
-    private static final byte REQUEST = 1;
-    private static final byte RESPONSE = 2;
 
     /// How many requests are handled at once. Further ones are dropped, and their senders retry.
     private static final int MAX_CONCURRENT = 16;
@@ -73,7 +63,7 @@ final class DiagnosticTransport {
     /// @return null if no response arrived in time
     byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
         RequestId id = new RequestId(member, numbers.getAndIncrement());
-        byte[] datagram = datagram(REQUEST, id.number, request);
+        byte[] datagram = DiagnosticDatagram.request(id.number, request);
         long deadlineNanos = host.nanoTime() + timeout.toNanos();
         responses.put(id, new byte[0]);
         BooleanSupplier answered = () -> Objects.requireNonNull(responses.get(id)).length > 0;
@@ -89,25 +79,16 @@ final class DiagnosticTransport {
         return response == null || response.length == 0 ? null : response;
     }
 
-    private static byte[] datagram(byte kind, long number, byte[] content) {
-        return ByteBuffer.allocate(HEADER + content.length)
-                .put(kind)
-                .putLong(number)
-                .put(content)
-                .array();
-    }
-
     private void receive(IpAddress from, byte[] datagram) {
-        if (datagram.length <= HEADER) {
+        boolean response = DiagnosticDatagram.isResponse(datagram);
+        if (!response && !DiagnosticDatagram.isRequest(datagram)) {
             return;
         }
-        ByteBuffer head = ByteBuffer.wrap(datagram);
-        byte kind = head.get();
-        RequestId id = new RequestId(from, head.getLong());
-        byte[] content = Arrays.copyOfRange(datagram, HEADER, datagram.length);
-        if (kind == RESPONSE) {
+        RequestId id = new RequestId(from, DiagnosticDatagram.number(datagram));
+        byte[] content = DiagnosticDatagram.json(datagram);
+        if (response) {
             responses.computeIfPresent(id, (_, _) -> content);
-        } else if (kind == REQUEST && inProgress.add(id)) {
+        } else if (inProgress.add(id)) {
             long fromPeer = inProgress.stream().filter(it -> it.peer.equals(from)).count();
             if (fromPeer <= MAX_PER_MEMBER && permits.tryAcquire()) {
                 host.start("diagnostic", () -> handle(id, content));
@@ -121,7 +102,7 @@ final class DiagnosticTransport {
         try {
             byte[] response = handler.handle(id.peer, request);
             if (response != null) {
-                socket.send(id.peer, datagram(RESPONSE, id.number, response));
+                socket.send(id.peer, DiagnosticDatagram.response(id.number, response));
             }
         } catch (IOException e) {
             LOG.log(

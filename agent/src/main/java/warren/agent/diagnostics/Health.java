@@ -82,7 +82,8 @@ public final class Health {
         List<PeerEvidence> known = new ArrayList<>();
         for (SilentPeer silentPeer : named) {
             PeerEvidence last = results.get(silentPeer.id());
-            if (last != null && !last.tested().isBefore(silentPeer.since())) {
+            if (last != null
+                    && (last.hasFailedCheck() || !last.tested().isBefore(silentPeer.since()))) {
                 known.add(last);
             }
         }
@@ -194,6 +195,7 @@ public final class Health {
                         map.get().peers(),
                         paths::contact,
                         unanswered,
+                        map.get()::carriesTraffic,
                         host.instant(),
                         host.nanoTime())
                 .after(answered);

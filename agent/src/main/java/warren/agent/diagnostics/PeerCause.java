@@ -57,6 +57,12 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private Optional<Finding> fromTests() {
+        if (peer.has(Fact.SMALL_ONLY)) {
+            return Optional.of(PathFaults.smallOnly(name(), entryPoint()));
+        }
+        if (peer.has(Fact.LOSSY)) {
+            return Optional.of(PathFaults.lossy(name(), entryPoint()));
+        }
         return peer.has(Fact.AGENT_REPLY)
                 ? Optional.empty()
                 : Optional.of(peer.isConnected() ? agentSilent() : tunnelSilent());
@@ -142,8 +148,11 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
 
     private Finding tunnelSilent() {
         if (peer.has(Fact.PROBE_REPLY)) {
-            return peer.has(Fact.STILL_SENDING) && peer.has(Fact.SESSION)
-                    ? dropsGossip()
+            if (peer.has(Fact.STILL_SENDING) && peer.has(Fact.SESSION)) {
+                return dropsGossip();
+            }
+            return peer.has(Fact.FILTERED)
+                    ? PathFaults.filtered(silence(), entryPoint())
                     : unknown(silence() + ", though its agent runs and UDP passes", "");
         }
         String port = "UDP " + peer.port();

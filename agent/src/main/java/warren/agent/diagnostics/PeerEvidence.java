@@ -42,6 +42,10 @@ record PeerEvidence(
         PROBE_REPLY,
         /// Such a probe was sent and not answered. Relayed paths cannot be probed.
         PROBE_LOST,
+        /// Its path has failed the periodic check, as [warren.agent.map.TunnelHealth] describes.
+        FILTERED,
+        SMALL_ONLY,
+        LOSSY,
         JOIN_PORT_OPEN,
         JOIN_PORT_REFUSED,
         /// Its WireGuard packets still arrive here, long after it stopped answering.
@@ -65,6 +69,10 @@ record PeerEvidence(
 
     boolean has(Fact fact) {
         return facts.contains(fact);
+    }
+
+    boolean hasFailedCheck() {
+        return has(Fact.FILTERED) || has(Fact.SMALL_ONLY) || has(Fact.LOSSY);
     }
 
     /// Whether the tunnel carries packets in both directions.

@@ -21,7 +21,9 @@ public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath
         SelectedPath selected =
                 Objects.requireNonNullElse(
                         map.path(member.id()), new SelectedPath.Direct(List.of(), map.mtu()));
-        boolean works = selected instanceof SelectedPath.Vxlan || contact.hasSession(now);
+        boolean works =
+                selected instanceof SelectedPath.Vxlan
+                        || (contact.hasSession(now) && !map.tunnelHealth(member.id()).isFailure());
         return new PeerSummary(member, contact, works ? selected : null);
     }
 

@@ -211,6 +211,12 @@ record PeerTester(
                 && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL))) {
             facts.add(Fact.STILL_SENDING);
         }
+        switch (map.get().tunnelHealth(peer.id())) {
+            case FILTERED -> facts.add(Fact.FILTERED);
+            case SMALL_ONLY -> facts.add(Fact.SMALL_ONLY);
+            case LOSSY -> facts.add(Fact.LOSSY);
+            case PRESUMED, WITHOUT_AGENT, SILENT -> {}
+        }
         if (contact.hasSession(host.instant())) {
             facts.add(Fact.SESSION);
         }

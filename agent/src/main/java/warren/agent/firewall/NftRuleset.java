@@ -130,7 +130,16 @@ public record NftRuleset(
     /// @param tunnel the UDP port of the tunnel's device
     /// @param probes the UDP port of the agent's socket for probes
     /// @param relay the UDP port of its socket for probes to the relay's port; 0 if it has none
-    public record Ports(int tunnel, int probes, int relay) {}
+    /// @param webSocketOnly whether the tunnel's port is closed to the underlay
+    public record Ports(int tunnel, int probes, int relay, boolean webSocketOnly) {
+        public Ports(int tunnel, int probes, int relay) {
+            this(tunnel, probes, relay, false);
+        }
+
+        public Ports onlyWebSocket() {
+            return new Ports(tunnel, probes, relay, true);
+        }
+    }
 
     /// The script for `nft -f`.
     ///
@@ -157,6 +166,9 @@ public record NftRuleset(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
             ProbeRules.addOutgoing(script, ports);
+        }
+        if (ports.webSocketOnly) {
+            TransportRules.closeUdp(script);
         }
         IsolationRules.addForwarding(script, isolation, borrowed, !access.targets().isEmpty());
         rules.addFilters(counted ? refused : null);

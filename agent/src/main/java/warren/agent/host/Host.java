@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import warren.agent.container.Attacher;
 import warren.agent.dns.DnsHandler;
@@ -122,6 +123,11 @@ public interface Host extends InstantSource {
 
     /// Opens a UDP socket for path probes on all addresses, and starts to receive.
     ProbeSocket openProbes(ProbeSocket.Receiver receiver) throws IOException;
+
+    /// Opens a socket for pings, and starts to receive.
+    ///
+    /// @param onReply takes the number of each answered ping, on any thread
+    PingSocket openPings(LongConsumer onReply) throws IOException;
 
     /// Ensures that a relay process forwards for the nodes listed in the file `members` in
     /// `directory`. Call it from one thread.

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import warren.agent.container.Attacher;
@@ -177,6 +178,11 @@ public final class LinuxHost implements Host {
     }
 
     /// The JDK sends ICMP echo requests if it can open raw sockets, as it can under root.
+    @Override
+    public PingSocket openPings(LongConsumer onReply) throws IOException {
+        return RawPingSocket.open(onReply);
+    }
+
     @Override
     public boolean isAnswering(IpAddress address, Duration timeout) {
         try {

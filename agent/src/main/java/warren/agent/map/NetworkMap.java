@@ -200,6 +200,26 @@ public final class NetworkMap {
         return path.selected();
     }
 
+    /// Whether a node's agent takes part in gossip, possibly through other members. What it
+    /// publishes, such as the health of its containers, is then up to date.
+    public boolean agentAnswers(NodeId node) {
+        Member member = member(node);
+        return member == null || member.state() != MemberState.DEAD;
+    }
+
+    /// Whether this node's packets reach a node's containers. That needs no agent there, and an
+    /// agent that answers does not prove it.
+    public boolean carriesTraffic(NodeId node) {
+        TunnelHealth health = tunnelHealth(node);
+        return usesVxlan(node)
+                || (health == TunnelHealth.PRESUMED ? agentAnswers(node) : !health.isFailure());
+    }
+
+    public TunnelHealth tunnelHealth(NodeId peer) {
+        PathSnapshot.Path path = paths.paths().get(peer);
+        return path == null ? TunnelHealth.PRESUMED : path.health();
+    }
+
     /// Whether container traffic to a peer is unencrypted.
     public boolean usesVxlan(NodeId peer) {
         return path(peer) instanceof SelectedPath.Vxlan;

@@ -29,13 +29,20 @@ public record PathSnapshot(Map<NodeId, Path> paths, List<NodeId> relays, @Nullab
     /// @param nat whether the path crosses this node's NAT, and so needs keepalives
     /// @param vxlanBlocked whether VXLAN probes to the peer go unanswered
     /// @param answering the endpoints that have answered since the path was last lost
+    /// @param newSession whether the switch must start a handshake, which a filter may drop
+    /// although
+    ///     it passes data
+    /// @param avoided why a better path that answers probes is not used; null if there is none
     public record Path(
             SelectedPath selected,
             @Nullable Endpoint switchTo,
             @Nullable IpAddress verified,
             boolean nat,
             boolean vxlanBlocked,
-            Set<Endpoint> answering) {
+            Set<Endpoint> answering,
+            boolean newSession,
+            TunnelHealth health,
+            @Nullable TunnelHealth avoided) {
         public Path {
             answering = Set.copyOf(answering);
         }

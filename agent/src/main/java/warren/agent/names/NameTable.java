@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
@@ -29,9 +28,11 @@ final class NameTable {
     /// Only the addresses of the best rank are returned.
     private enum Rank {
         HEALTHY,
+        /// Reachable, and healthy when its node's agent last answered.
+        UNMONITORED,
         UNHEALTHY,
         NODE,
-        ON_DEAD_NODE
+        UNREACHABLE
     }
 
     private record Entry(Node node, IpAddress address) {}
@@ -143,7 +144,7 @@ final class NameTable {
     synchronized List<IpAddress> find(
             String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
         List<Entry> found = new ArrayList<>();
-        Rank best = Rank.ON_DEAD_NODE;
+        Rank best = Rank.UNREACHABLE;
         for (Entry entry : entries(NameEncoding.key(name))) {
             boolean isNode = isNode(entry, name);
             Rank rank = rank(entry, isNode);
@@ -181,18 +182,16 @@ final class NameTable {
     }
 
     private Rank rank(Entry entry, boolean isNode) {
-        if (isOnDeadNode(entry)) {
-            return Rank.ON_DEAD_NODE;
+        if (!map.carriesTraffic(entry.node.id)) {
+            return Rank.UNREACHABLE;
         }
         if (isNode) {
             return Rank.NODE;
         }
-        return entry.node.unhealthy.contains(entry.address) ? Rank.UNHEALTHY : Rank.HEALTHY;
-    }
-
-    private boolean isOnDeadNode(Entry entry) {
-        Member member = map.member(entry.node.id);
-        return member != null && member.state() == MemberState.DEAD;
+        if (entry.node.unhealthy.contains(entry.address)) {
+            return Rank.UNHEALTHY;
+        }
+        return map.agentAnswers(entry.node.id) ? Rank.HEALTHY : Rank.UNMONITORED;
     }
 
     private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {
@@ -222,7 +221,7 @@ final class NameTable {
     /// The containers on these networks whose names are about to arrive.
     synchronized Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
         return entries(NameEncoding.STARTING).stream()
-                .filter(it -> !isOnDeadNode(it) && counts(it, networks))
+                .filter(it -> map.agentAnswers(it.node.id) && counts(it, networks))
                 .map(Entry::address)
                 .collect(Collectors.toSet());
     }

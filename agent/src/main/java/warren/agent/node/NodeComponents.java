@@ -26,6 +26,7 @@ import warren.agent.diagnostics.Diagnostics;
 import warren.agent.diagnostics.DuplicateNodes;
 import warren.agent.diagnostics.LocalHealth;
 import warren.agent.diagnostics.LocalHealth.Check;
+import warren.agent.diagnostics.PathFaults;
 import warren.agent.diagnostics.RouteHealth;
 import warren.agent.diagnostics.StatusReport;
 import warren.agent.diagnostics.TrustMismatches;
@@ -171,6 +172,7 @@ final class NodeComponents {
         webSockets =
                 new WebSocketService(
                         host, config, files.directory(), gossip, rejoiner, this::ports);
+        socket = new AgentSocket(host, NodeAddress.of(cluster.id(), self));
         Path relay = config.runDirectory().resolve("relay");
         paths =
                 new PathLoop(
@@ -178,6 +180,7 @@ final class NodeComponents {
                         cluster.id(),
                         relay,
                         config.relayMbit(),
+                        socket,
                         webSockets,
                         notices,
                         this::wake);
@@ -189,7 +192,7 @@ final class NodeComponents {
                         notices::hasConfirmed,
                         services.keyRotation().orElse(null));
         filter = host.openFilter(config.runDirectory());
-        socket = new AgentSocket(host, NodeAddress.of(cluster.id(), self));
+
         var gate = new AdmissionGate(host, map, socket, access::inForce);
         names = new Names(host, map, gossip, services.dnsIpv6(), gate::await);
         grants = new GrantExchange(access, map, names, socket, gate, host.random());
@@ -385,7 +388,11 @@ final class NodeComponents {
         health.add(Check.PATHS, () -> TrustMismatches.findings(gossip.view()));
         health.addSingle(Check.PATHS, () -> TrustMismatches.vxlanBlocked(map.get(), filter));
         health.add(Check.PATHS, paths::problems);
+        health.add(Check.PATHS, () -> PathFaults.detours(map.get()));
         health.add(Check.PATHS, webSockets::problems);
+        if (config.services().forcesWebSocket()) {
+            health.addSingle(Check.PATHS, () -> PathFaults.missingEntryPoint(map.get()));
+        }
         health.add(Check.CONTAINERS, () -> docker.markerProblems(containers()));
         health.add(Check.CONTAINERS, docker::problems);
         health.add(Check.CONTAINERS, cni::problems);
@@ -419,7 +426,8 @@ final class NodeComponents {
     }
 
     private NftRuleset.Ports ports() {
-        return paths.ports(config.tunnelPort());
+        NftRuleset.Ports ports = paths.ports(config.tunnelPort());
+        return config.services().forcesWebSocket() ? ports.onlyWebSocket() : ports;
     }
 
     private void wake() {

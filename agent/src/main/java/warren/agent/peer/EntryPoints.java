@@ -17,8 +17,9 @@ import warren.websocket.Loopback;
 /// Decides which entry points to reach over WebSocket. Pure: time is a parameter.
 ///
 /// When any peer stops answering, the entry points are probed on their current paths. One that
-/// stays silent is tested over WebSocket, then connected, and used once a probe is answered there.
-/// Only replies count, because a firewall may block one direction.
+/// stays silent, or whose path fails its [TunnelCheck], is tested over WebSocket, then connected,
+/// and used once a probe is answered there. Only replies count, because a firewall may block one
+/// direction.
 final class EntryPoints {
     /// How many are used, in the order of their IDs.
     static final int MAX = 8;
@@ -82,7 +83,7 @@ final class EntryPoints {
         }
 
         boolean isSilent() {
-            return unanswered > SILENT;
+            return unanswered > SILENT || peer.health().health().blamesPath();
         }
 
         /// Its own connection is better than another entry point's.
@@ -119,6 +120,21 @@ final class EntryPoints {
         return needs;
     }
 
+    /// Checks the tunnels to the entry points, since a filter near this node would affect them too.
+    void requestChecks() {
+        entries.values().forEach(entry -> entry.peer.health().request());
+    }
+
+    /// Whether this node uses WebSocket because UDP to an entry point fails its checks.
+    boolean isUdpFiltered() {
+        return entries.values().stream()
+                .map(entry -> entry.peer.path())
+                .anyMatch(
+                        path ->
+                                !path.failed().isEmpty()
+                                        && (path.isOnTrial() || path.kind() == Kind.WEBSOCKET));
+    }
+
     /// Notes a probe reply from any peer.
     void answered(Peer peer, Endpoint at, long nowNanos) {
         Entry entry = entries.get(peer.id());
@@ -126,8 +142,11 @@ final class EntryPoints {
             if (entry.needsConnection() && at.equals(entry.loopback())) {
                 peer.path().fallBackTo(at, nowNanos);
             }
-            entry.unanswered = 0;
-            entry.checking = false;
+            // A reply from an endpoint that has failed its check proves nothing.
+            if (!peer.path().failed().contains(at)) {
+                entry.unanswered = 0;
+                entry.checking = false;
+            }
         }
     }
 
@@ -217,6 +236,7 @@ final class EntryPoints {
         }
         boolean connecting = entry.connected && entry.needsConnection();
         entry.checking |= connecting || alertUntilNanos - nowNanos > 0 || isFailing(entry.peer);
+        entry.checking &= !path.isOnTrial();
         if (!entry.checking || entry.probeNanos - nowNanos > 0) {
             return;
         }

@@ -24,6 +24,7 @@ import warren.agent.map.PathSnapshot;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
@@ -47,8 +48,10 @@ final class PathFinder {
     private static final int MAX_PENDING = 10_000;
 
     interface Outbox {
-        /// Sends a small probe and returns its counter, or -1 if the peer has no key yet.
-        long send(Peer peer, Endpoint to, int hops);
+        /// Sends a probe and returns its counter, or -1 if the peer has no key yet.
+        ///
+        /// @param length of the UDP payload
+        long send(Peer peer, Endpoint to, int hops, int length);
     }
 
     private enum Purpose {
@@ -70,6 +73,7 @@ final class PathFinder {
     private final RelaySelector selector = new RelaySelector(relays, relayEndpoints, peers);
     private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
     private final EntryPoints entryPoints;
+    private final TunnelChecker checker;
     private @Nullable Topology topology;
     private PathSnapshot snapshot = PathSnapshot.NONE;
     private WebSockets.@Nullable Needs webSockets;
@@ -81,9 +85,14 @@ final class PathFinder {
     private long trustKnownNanos;
 
     /// @param testEntryPoint see [EntryPoints.Outbox#test]
-    PathFinder(Outbox outbox, BiConsumer<NodeId, Boolean> testEntryPoint, long nowNanos) {
+    PathFinder(
+            Outbox outbox,
+            TunnelChecker.Outbox echoes,
+            BiConsumer<NodeId, Boolean> testEntryPoint,
+            long nowNanos) {
         this.outbox = outbox;
         this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), nowNanos);
+        this.checker = new TunnelChecker(echoes, outbox, entryPoints::requestChecks, nowNanos);
         this.startNanos = nowNanos;
         this.recomputeNanos = nowNanos;
         this.trustKnownNanos = nowNanos;
@@ -165,8 +174,30 @@ final class PathFinder {
         }
     }
 
+    /// Whether to ignore a peer's probes and replies from an endpoint. While a filter keeps this
+    /// node
+    /// on WebSocket, only the paths to entry points are retried. Every other peer would interrupt
+    /// its
+    /// traffic to learn the same, and older releases take a probe reply for a working path.
+    boolean ignores(Peer peer, Endpoint from) {
+        return peer.path().kind() == PeerPath.Kind.WEBSOCKET_RELAY
+                && !peer.health().health().isFailure()
+                && !from.address().equals(inside(peer))
+                && peer.kind(from.withoutSource()) == PeerPath.Kind.FAR
+                && entryPoints.isUdpFiltered();
+    }
+
+    /// Handles the reply to an echo request, and returns whether to call [#run] now.
+    boolean echoed(long number, long nowNanos) {
+        return checker.echoed(number, nowNanos);
+    }
+
     /// Handles a peer's probe, and returns whether to call [#run] now.
-    boolean probedBy(Peer peer, Endpoint from, long nowNanos) {
+    boolean probedBy(Peer peer, Endpoint from, int length, long nowNanos) {
+        if (length == TunnelChecker.ALERT_PROBE_LENGTH) {
+            peer.health().request();
+            return peer.health().check() == null;
+        }
         // A relay only verifies this node's endpoint, and a WebSocket client chooses for itself.
         if (!peer.kind(from.withoutSource()).isDirectUdp()) {
             return false;
@@ -185,7 +216,8 @@ final class PathFinder {
     /// @param seen the probe's source as the peer saw it
     boolean answered(Peer peer, long counter, Endpoint from, Endpoint seen, long nowNanos) {
         PendingProbe request = pending.get(counter);
-        if (request == null) { // an MTU or VXLAN probe, or a replay: it changes no endpoint
+        if (request == null) { // another kind of probe, or a replay: it changes no endpoint
+            checker.probeAnswered(peer, counter, nowNanos);
             Endpoint at = from.withoutSource();
             if (at.equals(peer.path().current())) {
                 changed |= peer.reached(at, seen, nowNanos);
@@ -227,6 +259,7 @@ final class PathFinder {
                                 send(relay, at, Purpose.REGISTER, 0);
                             }
                         });
+        checker.run(peers.values(), nowNanos);
         entryPoints.run(peers.values(), nowNanos);
         webSockets = topology == null ? null : entryPoints.needs();
         Set<Endpoint> inUse = new HashSet<>();
@@ -257,7 +290,14 @@ final class PathFinder {
         }
         VxlanProbe vxlan = peer.vxlan();
         if (vxlan != null) {
-            vxlan.run(to -> outbox.send(peer, to, ProbeSocket.HOPS), nowNanos);
+            vxlan.run(
+                    to ->
+                            outbox.send(
+                                    peer,
+                                    to,
+                                    ProbeSocket.HOPS,
+                                    peer.usefulSize() + VxlanProbe.HEADERS),
+                    nowNanos);
         }
     }
 
@@ -266,7 +306,7 @@ final class PathFinder {
     }
 
     private void send(Peer peer, Endpoint to, Purpose purpose, int hops) {
-        long counter = outbox.send(peer, to, hops == 0 ? ProbeSocket.HOPS : hops);
+        long counter = outbox.send(peer, to, hops == 0 ? ProbeSocket.HOPS : hops, Probe.LENGTH);
         if (counter >= 0) {
             pending.put(counter, new PendingProbe(peer.id(), to, purpose));
         }
@@ -279,7 +319,7 @@ final class PathFinder {
             next = Deadlines.earlier(next, peer.path().dueNanos(nowNanos));
             next = vxlan == null ? next : Deadlines.earlier(next, vxlan.dueNanos());
         }
-        return entryPoints.dueNanos(next);
+        return checker.dueNanos(entryPoints.dueNanos(next));
     }
 
     /// Updates all summaries, and returns whether one has changed.

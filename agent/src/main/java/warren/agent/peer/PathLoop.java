@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftRuleset;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.Deadlines;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -62,6 +63,7 @@ public final class PathLoop {
 
     // Owned by the loop.
     private final Prober prober;
+    private final Echoes echoes;
     private final PathFinder finder;
     private final RelayRegistrar registrar;
     private final WebSockets webSockets;
@@ -80,6 +82,7 @@ public final class PathLoop {
             ClusterId cluster,
             Path relayDirectory,
             int relayMbit,
+            AgentSocket agents,
             WebSockets webSockets,
             KeyNotices notices,
             Runnable onChange) {
@@ -90,7 +93,8 @@ public final class PathLoop {
         this.onChange = onChange;
         this.names = new EndpointNames(onChange);
         this.prober = new Prober(host.instant());
-        this.finder = new PathFinder(prober, this::testEntryPoint, host.nanoTime());
+        this.echoes = new Echoes(host, cluster, agents);
+        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, host.nanoTime());
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
@@ -106,12 +110,14 @@ public final class PathLoop {
         } else {
             registrar.end();
         }
+        echoes.start(number -> loop.offer(() -> echoed(number)));
         loop.start();
     }
 
     public void stop() {
         loop.stop(Loop.TIMEOUT);
         prober.close();
+        echoes.close();
         notices.clear();
         RelayServer server = relay;
         if (server != null) {
@@ -254,7 +260,11 @@ public final class PathLoop {
                             && peer.kind(session.endpoint().withoutSource()).isDirectUdp()) {
                         reply.set(
                                 session.expectReply(
-                                        prober.send(peer, session.endpoint(), ProbeSocket.HOPS)));
+                                        prober.send(
+                                                peer,
+                                                session.endpoint(),
+                                                ProbeSocket.HOPS,
+                                                Probe.LENGTH)));
                     }
                 });
         return () -> Optional.ofNullable(reply.get()).map(AtomicBoolean::get).orElse(null);
@@ -287,7 +297,7 @@ public final class PathLoop {
 
     private void receive(Endpoint from, byte[] head, @Nullable RelayServer server) {
         Prober.Received received = prober.read(head);
-        if (received == null) {
+        if (received == null || (server == null && finder.ignores(received.peer(), from))) {
             return;
         }
         Probe probe = received.probe();
@@ -305,9 +315,15 @@ public final class PathLoop {
         } else if (session.isNew(probe)) {
             prober.socket()
                     .send(from, new Probe(probe.size(), probe.counter(), from).seal(session.key()));
-            if (finder.probedBy(received.peer(), from, host.nanoTime())) {
+            if (finder.probedBy(received.peer(), from, probe.size(), host.nanoTime())) {
                 findSoon();
             }
+        }
+    }
+
+    private void echoed(long number) {
+        if (finder.echoed(number, host.nanoTime())) {
+            findSoon();
         }
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.PathSnapshot;
 import warren.agent.map.SelectedPath;
+import warren.agent.map.TunnelHealth;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
@@ -27,13 +28,16 @@ final class Peer {
     /// How long a member that others reach is unreachable before this node looks for relays.
     private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /// The largest packet that the tunnel carries over the smallest supported path MTU.
+    private static final int USEFUL_SIZE = HostNetwork.MIN_MTU - HostNetwork.OVERHEAD;
+
     /// What relay selection and the published path depend on. Cheap to build and compare.
     ///
     /// @param at the endpoint in use
     /// @param relay the member that forwards there; null if the path is direct
     /// @param outside this node's public endpoint as the peer sees it; null without a NAT
     /// @param awaited whether the first endpoint is still being probed for
-    /// @param cutOff whether others reach the peer and this node does not
+    /// @param cutOff whether the peer is running, but this node does not reach it
     /// @param mtu as measured; 0 if unknown
     record Summary(
             @Nullable Endpoint at,
@@ -46,13 +50,16 @@ final class Peer {
             boolean cutOff,
             int mtu,
             @Nullable IpAddress vxlan,
-            boolean vxlanBlocked) {
+            boolean vxlanBlocked,
+            TunnelHealth health,
+            @Nullable TunnelHealth avoided) {
         boolean isDirect() {
             return works && relay == null && at != null;
         }
     }
 
     private final PeerPath path;
+    private final PeerHealth health;
     private final RelayEndpoints relays;
     private final long sinceNanos;
 
@@ -65,7 +72,20 @@ final class Peer {
     private Topology topology;
     private PeerEndpoints endpoints;
     private Summary summary =
-            new Summary(null, null, null, null, false, null, false, false, 0, null, false);
+            new Summary(
+                    null,
+                    null,
+                    null,
+                    null,
+                    false,
+                    null,
+                    false,
+                    false,
+                    0,
+                    null,
+                    false,
+                    TunnelHealth.PRESUMED,
+                    null);
     private @Nullable Endpoint seenByRelay;
     private @Nullable ProbeSession session;
     private @Nullable VxlanProbe vxlan;
@@ -77,6 +97,7 @@ final class Peer {
         this.sinceNanos = nowNanos;
         this.path =
                 new PeerPath(topology.self().compareTo(endpoints.id()) < 0, this::kind, nowNanos);
+        this.health = new PeerHealth(path, nowNanos);
     }
 
     NodeId id() {
@@ -85,6 +106,23 @@ final class Peer {
 
     PeerPath path() {
         return path;
+    }
+
+    PeerHealth health() {
+        return health;
+    }
+
+    PeerHealth.Need checkNeed(long nowNanos) {
+        return health.need(session != null && session.isTunnelBusy(nowNanos), nowNanos);
+    }
+
+    /// The size of the packets that the path must carry. MTU discovery cannot go lower, and does
+    /// not run on indirect paths.
+    int usefulSize() {
+        PeerPath.Kind kind = path.kind();
+        return kind != null && !kind.isDirectUdp()
+                ? HostNetwork.MIN_MTU
+                : Math.min(USEFUL_SIZE, selected().mtu());
     }
 
     PeerEndpoints endpoints() {
@@ -178,6 +216,9 @@ final class Peer {
     /// Records a reply, and returns whether the endpoint is new among those that answer.
     boolean reached(Endpoint at, Endpoint from, long nowNanos) {
         seen.put(at, from);
+        if (at.equals(path.current()) && path.activity().isBusy(nowNanos)) {
+            health.probeAnswered();
+        }
         path.answered(at, nowNanos);
         return Loopback.role(at) == null && answering.add(at);
     }
@@ -207,15 +248,18 @@ final class Peer {
                         relayAt(at),
                         path.pending(),
                         path.activity().sessionEndpoint(),
-                        path.works(),
+                        path.works() && !path.isUnproven(),
                         outside == null || topology.underlay().has(outside.address())
                                 ? null
                                 : outside,
                         isAwaited(nowNanos),
-                        endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS),
+                        health.health().blamesPath()
+                                || (endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS)),
                         session == null ? 0 : session.mtu(),
                         vxlan != null && vxlan.isOpen(nowNanos) ? vxlan.address() : null,
-                        vxlan != null && vxlan.isBlocked(nowNanos));
+                        vxlan != null && vxlan.isBlocked(nowNanos),
+                        health.health(),
+                        path.failed().confirmed(nowNanos));
         return !summary.equals(before);
     }
 
@@ -228,7 +272,10 @@ final class Peer {
                 verified,
                 summary.outside != null,
                 summary.vxlanBlocked,
-                answering);
+                answering,
+                summary.pending != null && !path.failed().isEmpty(),
+                summary.health,
+                summary.avoided);
     }
 
     private SelectedPath selected() {

@@ -158,6 +158,10 @@ final class PeerActivity {
         return busyUntilNanos - nowNanos > 0;
     }
 
+    long receivedBytes() {
+        return received;
+    }
+
     long sentBytes() {
         return sent;
     }

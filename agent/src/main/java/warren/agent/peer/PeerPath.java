@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
+import warren.agent.map.TunnelHealth;
 import warren.net.Endpoint;
 import warren.net.PeerState;
 import warren.websocket.Loopback;
@@ -27,7 +28,8 @@ import warren.websocket.Loopback;
 /// | any, without a session | each candidate gets ten seconds of traffic: [#tryCandidates]    |
 ///
 /// An endpoint that WireGuard learns by roaming counts as in use, and is kept while it works or
-/// carries no traffic.
+/// carries no traffic. Probe replies only find candidates. An endpoint that fails its
+/// [TunnelCheck] is left, and an upgrade is a *trial* that is undone unless the check passes.
 final class PeerPath {
     /// In order of preference.
     enum Kind {
@@ -97,9 +99,6 @@ final class PeerPath {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// How long a candidate is tried without probes: two handshake attempts, `Rekey-Timeout` apart.
-    private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /// Seconds from one attempt to use a better endpoint to the next; the last one repeats. A NAT
     /// drops the conntrack entry of an unsolicited probe after 30 s of silence.
     private static final int[] UPGRADE_SECONDS = {1, 4, 40, 120, 300, 900};
@@ -165,12 +164,14 @@ final class PeerPath {
     private boolean pendingWritten;
     private long pendingUntilNanos;
 
-    // The candidate on trial, and whether anything has been sent to it.
-    private @Nullable Endpoint trial;
-    private List<Endpoint> trialCandidates = List.of();
-    private long trialNanos;
-    private long trialBytes;
-    private boolean trialUsed;
+    private final CandidateRotation rotation = new CandidateRotation();
+    private final FailedEndpoints failed = new FailedEndpoints();
+
+    /// Whether the endpoint in use has failed its check. It stays lost, whatever else arrives.
+    private boolean broken;
+
+    /// The endpoint to return to if the current one fails its trial; null outside a trial.
+    private @Nullable Endpoint beforeTrial;
 
     /// @param upgrades whether this end switches to better endpoints. If both did, they would
     ///     interfere
@@ -221,11 +222,16 @@ final class PeerPath {
             pending = null;
         }
         if (pending == null && !Objects.equals(endpoint, current)) {
+            if (current != null && isOnTrial() && Objects.equals(endpoint, beforeTrial)) {
+                // The peer has not followed, so it has received nothing by the new path.
+                failed.failed(current, TunnelHealth.SILENT, true, nowNanos);
+            }
+
             use(endpoint, nowNanos);
         }
         if (activity.observe(state, endpoint, now, nowNanos)) {
             everReceived = true;
-            lost = false;
+            lost = broken;
         } else if (!lost && activity.isUnanswered(nowNanos)) {
             lost = true;
             lostNanos = nowNanos;
@@ -243,6 +249,8 @@ final class PeerPath {
     private void use(@Nullable Endpoint endpoint, long nowNanos) {
         Kind before = kind();
         current = endpoint;
+        broken = false;
+        beforeTrial = null;
         activity.restart(nowNanos);
         if (endpoint != null && !isRelayed()) {
             lastDirect = endpoint;
@@ -264,7 +272,42 @@ final class PeerPath {
 
     private void heard(long nowNanos) {
         activity.heard(nowNanos);
-        lost = false;
+        lost = broken;
+    }
+
+    /// Notes that packets of a useful size pass at the endpoint in use.
+    void checkPassed(long nowNanos) {
+        failed.passed(Objects.requireNonNull(current));
+        broken = false;
+        beforeTrial = null;
+        heard(nowNanos);
+    }
+
+    /// Notes that they do not. A WebSocket connection filters nothing, so it is never blamed.
+    void checkFailed(TunnelHealth reason, long nowNanos) {
+        Endpoint previous = beforeTrial;
+        if (current != null && previous != null) {
+            failed.failed(current, reason, true, nowNanos);
+            fallBackTo(previous, nowNanos);
+        } else if (current != null && reason.blamesPath() && kind() != Kind.WEBSOCKET) {
+            failed.failed(current, reason, false, nowNanos);
+            lostNanos = lost ? lostNanos : nowNanos;
+            lost = true;
+            broken = true;
+            startAttempt(nowNanos);
+        }
+    }
+
+    /// During a short silence the peer may be running a trial. That is no reason to return to a
+    /// failed endpoint, or to leave a relay that still answers.
+    private boolean mayTry(Endpoint endpoint, long nowNanos) {
+        boolean urgent = broken || isLost(nowNanos, RELAYED_SILENCE_NANOS);
+        if (!urgent && !upgrades && everReceived && isRelayed() && relays.contains(current)) {
+            return false;
+        }
+        return (lost && !urgent)
+                ? !failed.contains(endpoint)
+                : failed.mayTry(endpoint, urgent, nowNanos);
     }
 
     private void startAttempt(long nowNanos) {
@@ -325,7 +368,10 @@ final class PeerPath {
     void answered(Endpoint endpoint, long nowNanos) {
         if (endpoint.equals(current)) {
             heard(nowNanos);
-        } else if (probing && isWanted(endpoint) && isBetter(endpoint, found)) {
+        } else if (probing
+                && isWanted(endpoint)
+                && mayTry(endpoint, nowNanos)
+                && isBetter(endpoint, found)) {
             foundNanos =
                     nowNanos
                             + (isNear(endpoint) ? 0 : GRACE_NANOS)
@@ -339,7 +385,7 @@ final class PeerPath {
     }
 
     private boolean isWanted(Endpoint endpoint) {
-        return lost || (upgrades() && isBetter(endpoint, current));
+        return !isOnTrial() && (lost || (upgrades() && isBetter(endpoint, current)));
     }
 
     /// Over WebSocket it is the client, which also has to move its other peers.
@@ -372,18 +418,17 @@ final class PeerPath {
         pending = endpoint;
         pendingWritten = false;
         use(endpoint, nowNanos);
-        startTrial(endpoint, candidates, nowNanos);
+        rotation.startTurn(endpoint, candidates, nowNanos);
     }
 
-    /// Chooses the first endpoint of a peer, and further ones while no session comes up. This needs
-    /// no probe replies: the peer's agent may be down. Call it after each observation.
+    /// Chooses the first endpoint of a peer, and further ones while no session comes up. Call it
+    /// after each observation.
     ///
     /// @param candidates best first
     void tryCandidates(List<Endpoint> candidates, Instant now, long nowNanos) {
         Contact contact = activity.contact();
-        trialUsed |= activity.sentBytes() > trialBytes;
-        trialBytes = activity.sentBytes();
-        if (pending != null) {
+        rotation.observe(activity.sentBytes());
+        if (pending != null || isOnTrial()) {
             return;
         }
         Endpoint last =
@@ -391,41 +436,30 @@ final class PeerPath {
         if (contact.state() == null && last != null) { // the device was restarted
             switchTo(last, candidates, nowNanos);
         } else if (candidates.isEmpty() || isRelayed()) {
-            trial = null;
+            rotation.stop();
         } else if (contact.state() == null || current == null) {
             switchTo(candidates.getFirst(), candidates, nowNanos);
-        } else if (contact.isConnected(now)) {
-            trial = null;
-        } else if (trial == null) { // an inherited or roamed endpoint gets its turn first
-            startTrial(current, candidates, nowNanos);
-        } else if (!trialCandidates.equals(candidates)) {
-            boolean keep = !lost && candidates.contains(current);
-            tryNext(keep ? current : candidates.getFirst(), candidates, nowNanos);
-        } else if (!trialUsed) {
-            trialNanos = nowNanos;
-        } else if (nowNanos - trialNanos >= TRIAL_NANOS) {
-            int next = (candidates.indexOf(trial) + 1) % candidates.size();
-            tryNext(candidates.get(next), candidates, nowNanos);
-        }
-    }
-
-    private void tryNext(Endpoint next, List<Endpoint> candidates, long nowNanos) {
-        if (next.equals(current)) {
-            startTrial(next, candidates, nowNanos);
+        } else if (contact.isConnected(now) || (kind() == Kind.WEBSOCKET && !lost)) {
+            rotation.stop();
         } else {
-            switchTo(next, candidates, nowNanos);
+            Endpoint next = rotation.next(current, !lost, candidates, nowNanos);
+            if (current.equals(next)) {
+                rotation.startTurn(current, candidates, nowNanos);
+            } else if (next != null) {
+                switchTo(next, candidates, nowNanos);
+            }
         }
-    }
-
-    private void startTrial(Endpoint endpoint, List<Endpoint> candidates, long nowNanos) {
-        trial = endpoint;
-        trialCandidates = candidates;
-        trialNanos = nowNanos;
-        trialUsed = false;
     }
 
     /// Returns the probes to send now. Call it at [#dueNanos], and after any event.
     Round next(long nowNanos) {
+        if (isOnTrial()) {
+            probing = false;
+            return Round.NONE;
+        }
+        if (failed.takeRetry(nowNanos)) {
+            moved(nowNanos);
+        }
         if (kind() == Kind.WEBSOCKET_RELAY && !relays.contains(current)) {
             // Once this node is registered over UDP, the relay ignores its connection.
             relays.stream()
@@ -465,7 +499,9 @@ final class PeerPath {
             found = null;
             if (isWanted(best)) {
                 probing = false;
+                Endpoint working = (!lost && (everReceived || isRelayed())) ? current : null;
                 choose(best, nowNanos);
+                beforeTrial = working;
                 return;
             }
         }
@@ -523,10 +559,13 @@ final class PeerPath {
         if (lastDirect != null && !all.isEmpty()) {
             all.add(lastDirect);
         }
+        if (broken) {
+            all.removeIf(each -> !each.equals(current) && !mayTry(each, nowNanos));
+        }
         int at = current == null ? -1 : all.indexOf(current);
         long timeout = isRelayed() ? RELAYED_SILENCE_NANOS : 0;
         timeout = alive ? timeout : AGENTLESS_SILENCE_NANOS;
-        if (all.isEmpty() || (at >= 0 && activity.silentNanos(nowNanos) < timeout)) {
+        if (all.isEmpty() || (at >= 0 && !broken && activity.silentNanos(nowNanos) < timeout)) {
             return;
         }
         Endpoint next = all.get((at + 1) % all.size());
@@ -559,6 +598,19 @@ final class PeerPath {
     /// Whether the peer answers, or has been sent nothing to answer.
     boolean works() {
         return !lost;
+    }
+
+    boolean isOnTrial() {
+        return beforeTrial != null;
+    }
+
+    /// Whether the endpoint in use must pass a check before relay selection may rely on it.
+    boolean isUnproven() {
+        return isOnTrial() || failed.contains(current);
+    }
+
+    FailedEndpoints failed() {
+        return failed;
     }
 
     /// Whether the peer has been unreachable for at least this long.

@@ -49,6 +49,7 @@ final class ProbeSession {
     private long windowNanos;
     private long windowBytes;
     private long busyUntilNanos;
+    private long sendingUntilNanos;
 
     ProbeSession(PublicKey publicKey, ProbeKey key, long nowNanos) {
 
@@ -56,6 +57,7 @@ final class ProbeSession {
         this.key = key;
         this.windowNanos = nowNanos;
         this.busyUntilNanos = nowNanos;
+        this.sendingUntilNanos = nowNanos;
     }
 
     /// Updates the peer's endpoint and how much the tunnel has sent to it so far.
@@ -69,17 +71,30 @@ final class ProbeSession {
             search = new MtuSearch();
         }
         endpoint = now;
-        boolean busy = uncounted || sentBytes - windowBytes > IDLE_BYTES;
-        if (busy) {
+        boolean sending = sentBytes - windowBytes > IDLE_BYTES;
+        if (sending) {
+            sendingUntilNanos = nowNanos + BUSY_NANOS;
+        }
+        if (sending || uncounted) {
             busyUntilNanos = nowNanos + BUSY_NANOS;
         }
-        if (busy || nowNanos - windowNanos >= WINDOW_NANOS) {
+        if (sending || nowNanos - windowNanos >= WINDOW_NANOS) {
             windowNanos = nowNanos;
             windowBytes = sentBytes;
         }
         if (isBusy(nowNanos)) {
             search.ceiling(underlay.mtuTo(now.address()), nowNanos);
         }
+    }
+
+    /// Leaves a packet of the agent's own out of the traffic, so that checks make no peer busy.
+    void discount(int bytes) {
+        windowBytes += bytes;
+    }
+
+    /// Like [#isBusy], but judged only by the tunnel's counters.
+    boolean isTunnelBusy(long nowNanos) {
+        return sendingUntilNanos - nowNanos > 0;
     }
 
     boolean isBusy(long nowNanos) {

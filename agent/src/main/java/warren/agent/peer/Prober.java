@@ -133,12 +133,12 @@ final class Prober implements PathFinder.Outbox {
     }
 
     @Override
-    public long send(Peer peer, Endpoint to, int hops) {
+    public long send(Peer peer, Endpoint to, int hops, int length) {
         ProbeSession session = peer.session();
         if (session == null) {
             return -1;
         }
-        socket().send(to, new Probe(Probe.LENGTH, counter, null).seal(session.key()), hops);
+        socket().send(to, new Probe(length, counter, null).seal(session.key()), hops);
         return counter++;
     }
 

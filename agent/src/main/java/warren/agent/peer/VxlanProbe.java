@@ -7,9 +7,12 @@ import warren.agent.kernel.VxlanDevice;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Tests whether VXLAN reaches one peer, by small probes to its port. A firewall there would drop
-/// all container traffic, and VXLAN itself would not notice. Pure: time is a parameter.
+/// Tests whether VXLAN reaches one peer, by probes of a useful size to its port. A firewall there
+/// would drop all container traffic, and VXLAN itself would not notice. Pure: time is a parameter.
 final class VxlanProbe {
+    /// The VXLAN and Ethernet headers between the UDP header and a container's packet.
+    static final int HEADERS = 22;
+
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// The period until the first reply.

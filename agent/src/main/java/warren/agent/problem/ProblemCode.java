@@ -51,6 +51,7 @@ public enum ProblemCode {
 
     // Routes
     NO_ENDPOINT(Impact.TUNNEL),
+    NO_ENTRY_POINT(Impact.TUNNEL),
     NO_UNDERLAY_ROUTE(Impact.TUNNEL),
     OVERLAY_ADDRESS_ON_UNDERLAY(Impact.OTHER),
     ROUTE_CONFLICT(Impact.CONTAINERS),
@@ -73,14 +74,17 @@ public enum ProblemCode {
     // Peers
     CLOCK_SKEW(Impact.OTHER),
     ENDPOINT_UNRESOLVED(Impact.OTHER),
+    FILTER_FORCES_RELAY(Impact.ADVISORY),
     MTU_BLACK_HOLE(Impact.OTHER),
     MTU_TOO_SMALL(Impact.OTHER),
     NO_RELAY(Impact.OTHER),
+    PACKET_LOSS(Impact.OTHER),
     PEER_AGENT_DOWN(Impact.OTHER),
     PEER_LEFT(Impact.OTHER),
     PEER_REPLACED(Impact.OTHER),
     PEER_UNREACHABLE(Impact.OTHER),
     TRUST_MISMATCH(Impact.ADVISORY),
+    TUNNEL_FILTERED(Impact.OTHER),
     UDP_BLOCKED(Impact.OTHER),
     VXLAN_BLOCKED(Impact.OTHER),
     VXLAN_FAILED(Impact.OTHER),

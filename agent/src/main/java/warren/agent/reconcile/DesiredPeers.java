@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
+import warren.agent.map.TunnelHealth;
 import warren.agent.peer.Contact;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
@@ -61,7 +63,9 @@ final class DesiredPeers {
             PathSnapshot.Path path = map.paths().paths().get(member.id());
             Contact contact = contacts.apply(member.id());
             PeerState state = contact.state();
-            boolean quiet = state != null && !PeerState.isFresh(state.lastHandshake(), now);
+            boolean quiet =
+                    map.tunnelHealth(member.id()) == TunnelHealth.FILTERED
+                            || (state != null && !PeerState.isFresh(state.lastHandshake(), now));
             int keepalive =
                     (path != null && path.nat()) || resuming.contains(key) ? KEEPALIVE_SECONDS : 0;
             peers.add(
@@ -71,10 +75,19 @@ final class DesiredPeers {
                             keys.with(member.record(), quiet, nowNanos),
                             map.allowedIps(member.record()),
                             path == null ? null : path.switchTo(),
-                            path != null && path.selected().isIndirect(),
+                            handshake(path),
                             contact.hadSession(),
                             owners.isUnresolved(key) ? DISPUTED_KEEPALIVE_SECONDS : keepalive));
         }
         return peers;
+    }
+
+    private static DesiredPeer.Handshake handshake(PathSnapshot.@Nullable Path path) {
+        if (path != null && path.newSession()) {
+            return DesiredPeer.Handshake.ALWAYS;
+        }
+        return path != null && path.selected().isIndirect()
+                ? DesiredPeer.Handshake.REPLACE_SESSION
+                : DesiredPeer.Handshake.IF_NEEDED;
     }
 }

@@ -14,7 +14,7 @@ import warren.net.PublicKey;
 ///
 /// @param allowedIps all its source and destination addresses, sorted
 /// @param endpoint null to keep the one that the device has
-/// @param relayed whether `endpoint` is that of a relay
+/// @param handshake when a change of the endpoint starts a new session
 /// @param hadSession whether the peer may still use a session that the device has lost. It would
 ///     notice only after 15 s, so a handshake must start as soon as the peer is added
 /// @param persistentKeepalive seconds; 0 for off
@@ -24,9 +24,18 @@ public record DesiredPeer(
         PresharedKey presharedKey,
         List<IpPrefix> allowedIps,
         @Nullable Endpoint endpoint,
-        boolean relayed,
+        Handshake handshake,
         boolean hadSession,
         int persistentKeepalive) {
+    public enum Handshake {
+        /// Only if the device would roam back otherwise.
+        IF_NEEDED,
+        /// If there is a session. A relay forwards only sessions that began through it.
+        REPLACE_SESSION,
+        /// Even while a handshake is unanswered, which WireGuard would repeat only after 5 s.
+        ALWAYS
+    }
+
     public DesiredPeer {
         allowedIps = List.copyOf(new TreeSet<>(allowedIps));
     }

@@ -67,10 +67,16 @@ public final class PeerPlan {
         PeerConfig change = nothing;
         Endpoint endpoint = peer.endpoint();
         if (endpoint != null && !endpoint.equals(endpoint(state))) {
-            // A relay forwards only sessions that began through it, and the kernel would roam back
-            // on packets of the old session. Adding the peer again starts a new one without
-            // WireGuard's delay of 15 s.
-            if ((peer.relayed() || !holdsEndpoints) && state.lastHandshake() != null) {
+            // Adding the peer again starts a new session without WireGuard's delay of 15 s. The
+            // kernel
+            // needs that for any switch, because it would roam back on packets of the old session.
+            boolean restart =
+                    switch (peer.handshake()) {
+                        case IF_NEEDED -> !holdsEndpoints && state.lastHandshake() != null;
+                        case REPLACE_SESSION -> state.lastHandshake() != null;
+                        case ALWAYS -> true;
+                    };
+            if (restart) {
                 return List.of(PeerConfig.removal(peer.publicKey()), addition(peer, null, true));
             }
             change = change.withEndpoint(endpoint);

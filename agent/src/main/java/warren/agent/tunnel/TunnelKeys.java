@@ -40,7 +40,7 @@ public final class TunnelKeys {
         this.held = held;
     }
 
-    /// @param quiet whether there is no session with the peer, and no handshake succeeds
+    /// @param quiet whether no session with the peer works, and no handshake succeeds
     public PresharedKey with(NodeRecord peer, boolean quiet, long nowNanos) {
         List<ClusterSecret> secrets = held.get();
         ClusterSecret newest = secrets.getFirst();

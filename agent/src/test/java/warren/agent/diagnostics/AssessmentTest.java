@@ -239,6 +239,7 @@ class AssessmentTest {
                         all,
                         id -> id.equals(all.get(2).id()) ? Contact.NONE : session,
                         Map.of(all.get(1).id(), 0L),
+                        _ -> true,
                         NOW,
                         7_000_000_000L);
         assertEquals(new PeerCount(3, 1, 1), found.count());

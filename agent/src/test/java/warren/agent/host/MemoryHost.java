@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Attacher;
@@ -297,6 +298,19 @@ public final class MemoryHost implements Host {
             public void close() {
                 probes.remove(relay, receiver);
             }
+        };
+    }
+
+    @Override
+    public PingSocket openPings(LongConsumer onReply) {
+        return new PingSocket() {
+            @Override
+            public void send(IpAddress to, int size, long number) {
+                network.ping(MemoryHost.this, to, size, () -> onReply.accept(number));
+            }
+
+            @Override
+            public void close() {}
         };
     }
 

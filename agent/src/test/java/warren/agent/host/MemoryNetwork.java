@@ -45,6 +45,7 @@ public final class MemoryNetwork {
     private int mtu = 1500;
     private @Nullable MemoryHost vxlanBlocked;
     private boolean tcpBlocked;
+    private int largestTunnelPacket = Integer.MAX_VALUE;
 
     public MemoryNetwork(long seed) {
         this.random = new Random(seed);
@@ -72,6 +73,11 @@ public final class MemoryNetwork {
     /// Sets the path MTU between the machines, without changing the MTU of their links.
     public void narrow(int to) {
         mtu = to;
+    }
+
+    /// Drops larger packets of all tunnels, but no probes. With 0, handshakes fail too.
+    public void filterTunnels(int largest) {
+        largestTunnelPacket = largest;
     }
 
     /// Blocks TCP on the underlay, so that the join exchange cannot repair anything.
@@ -112,12 +118,24 @@ public final class MemoryNetwork {
             time.at(
                     time.now() + DELAY_NANOS,
                     () -> {
-                        if (target.tunnel().lastHandshake(sender) != null) {
+                        if (target.tunnel().lastHandshake(sender) != null
+                                && bytes <= largestTunnelPacket) {
                             target.tunnel().count(sender, bytes + HEADERS, 0);
                             arrival.accept(target);
                         }
                     });
         }
+    }
+
+    /// Pings a node address, which the kernel answers even without an agent.
+    void ping(MemoryHost from, IpAddress to, int size, Runnable onReply) {
+        IpAddress source;
+        try {
+            source = from.nodeAddress();
+        } catch (IOException _) {
+            return;
+        }
+        carry(from, to, size, target -> carry(target, source, size, _ -> onReply.run()));
     }
 
     /// Delivers a path probe unless it is too large.
@@ -148,6 +166,7 @@ public final class MemoryNetwork {
         MemoryHost target = hosts.get(endpoint.address());
         boolean reaches =
                 target != null
+                        && largestTunnelPacket > 0
                         && connected.test(from, target)
                         && endpoint.port() == target.tunnel().listenPort()
                         && peer.equals(target.tunnel().publicKey());

@@ -221,7 +221,16 @@ class NetworkMapPropertyTest {
                             .get(random.nextInt(4));
             paths.put(
                     member.id(),
-                    new PathSnapshot.Path(selected, null, verified, false, false, Set.of()));
+                    new PathSnapshot.Path(
+                            selected,
+                            null,
+                            verified,
+                            false,
+                            false,
+                            Set.of(),
+                            false,
+                            TunnelHealth.PRESUMED,
+                            null));
         }
         return new PathSnapshot(paths, List.of(), null);
     }

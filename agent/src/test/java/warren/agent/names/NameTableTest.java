@@ -7,11 +7,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SelectedPath;
 import warren.agent.map.TestMaps;
+import warren.agent.map.TunnelHealth;
+import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Claim;
@@ -51,6 +59,49 @@ class NameTableTest {
             updated.update(map, own, Map.copyOf(published));
             assertEquals(answers(fresh), answers(updated), "seed " + seed + ", step " + step);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DEAD, WITHOUT_AGENT, false, 2",
+        "DEAD, WITHOUT_AGENT, true, 1",
+        "DEAD, PRESUMED, false, 1",
+        "DEAD, SILENT, false, 1",
+        "ALIVE, PRESUMED, false, 2",
+        "ALIVE, SMALL_ONLY, false, 1"
+    })
+    void ranksAReplicaByItsTunnelAndThenByItsAgent(
+            MemberState state, TunnelHealth health, boolean localHealthy, int expected) {
+        NodeRecord peer = node(2);
+        Member member = new Member(peer, NodeAddress.of(TestNodes.CLUSTER, peer.id()), state, 0);
+        var path =
+                new PathSnapshot.Path(
+                        new SelectedPath.Direct(List.of(), 1420),
+                        null,
+                        null,
+                        false,
+                        false,
+                        Set.of(),
+                        false,
+                        health,
+                        null);
+        NetworkMap map =
+                NetworkMap.of(
+                        TestNodes.DESCRIPTOR,
+                        new MembersView(node(1), List.of(member)),
+                        new PathSnapshot(Map.of(peer.id(), path), List.of(), null),
+                        LocalState.NONE);
+        IpAddress local = IpAddress.parse("10.100.1.1");
+        NameTable table = new NameTable(map);
+        table.update(
+                map,
+                List.of(
+                        new NamedAddress("web", local),
+                        new NamedAddress(localHealthy ? "db" : NameEncoding.UNHEALTHY, local)),
+                Map.of(peer.id(), List.of(new NamedAddress("web", IpAddress.parse("10.100.2.1")))));
+        assertEquals(
+                List.of(IpAddress.parse("10.100." + expected + ".1")),
+                table.find("web", _ -> true, false));
     }
 
     private static List<Object> answers(NameTable table) {

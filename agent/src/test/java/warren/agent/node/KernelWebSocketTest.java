@@ -27,10 +27,14 @@ class KernelWebSocketTest {
         entry.initEntryPoint(443);
         old.join(entry);
         for (WarrenNode node : List.of(blocked, second)) {
+            // The second node passes probes, and drops only WireGuard.
+            String match = node == second ? "@th,64,32 { 0x01000000, 0x02000000, 0x04000000 }" : "";
             node.machine()
                     .sh(
                             "nft 'table inet office { chain out { type filter hook postrouting priority 0;"
-                                    + " oifname eth0 meta l4proto udp drop; }; }'");
+                                    + " oifname eth0 meta l4proto udp "
+                                    + match
+                                    + " drop; }; }'");
             node.joinByInvitation(entry);
         }
 

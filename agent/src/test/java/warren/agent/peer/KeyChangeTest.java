@@ -17,6 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.HostNetwork;
@@ -58,6 +59,7 @@ class KeyChangeTest {
                         TestNodes.CLUSTER,
                         files,
                         500,
+                        new AgentSocket(host, host.address()),
                         new NoWebSockets(),
                         new KeyNotices(Identity.generate(random), random, _ -> {}, () -> {}),
                         () -> {});

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +35,17 @@ class PathFinderTest {
     private static final Endpoint RELAY = endpoint("192.0.2.1", 51822);
 
     private final Map<Long, Endpoint> asked = new HashMap<>();
+    private final List<NodeId> pinged = new ArrayList<>();
     private final PathFinder finder =
             new PathFinder(
-                    (_, to, _) -> {
+                    (_, to, _, _) -> {
                         long counter = asked.size();
                         asked.put(counter, to);
                         return counter;
+                    },
+                    (peer, _, _) -> {
+                        pinged.add(peer);
+                        return pinged.size() - 1;
                     },
                     (_, _) -> {},
                     0);
@@ -78,6 +84,11 @@ class PathFinderTest {
         observe();
         while (nowNanos < end) {
             long _ = finder.run(nowNanos);
+            for (int i = 0; i < pinged.size(); i++) {
+                if (spoiled || pinged.get(i).equals(OPEN)) {
+                    finder.echoed(i, nowNanos);
+                }
+            }
             for (; answers < asked.size(); answers++) {
                 Endpoint to = Objects.requireNonNull(asked.get(answers));
                 if (spoiled) {

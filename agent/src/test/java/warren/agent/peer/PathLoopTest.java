@@ -15,6 +15,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.host.ProbeSocket;
@@ -76,6 +77,7 @@ class PathLoopTest {
                         TestNodes.CLUSTER,
                         directory,
                         500,
+                        new AgentSocket(node, node.address()),
                         new NoWebSockets(),
                         new KeyNotices(
                                 Identity.generate(node.random()), node.random(), _ -> {}, () -> {}),

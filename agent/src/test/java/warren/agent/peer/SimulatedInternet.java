@@ -33,6 +33,17 @@ final class SimulatedInternet {
     private long probeBytes;
     private BiPredicate<SimulatedPaths, IpAddress> blocked = (_, _) -> false;
 
+    /// Decides about each UDP datagram.
+    interface Filter {
+        boolean drops(IpAddress from, IpAddress to, boolean wireguard, int size);
+    }
+
+    private Filter filter = (_, _, _, _) -> false;
+
+    void filter(Filter next) {
+        filter = next;
+    }
+
     List<SimulatedPaths> nodes() {
         return List.copyOf(nodes);
     }
@@ -82,7 +93,15 @@ final class SimulatedInternet {
     /// Sends a probe, whose bytes count.
     void probe(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
         probeBytes += HEADERS + Probe.LENGTH;
-        send(from, to, receive);
+        if (!filter.drops(from.address(), to.address(), false, Probe.LENGTH)) {
+            send(from, to, receive);
+        }
+    }
+
+    void sendTunnelPacket(Endpoint from, Endpoint to, int size, Consumer<SimulatedPaths> receive) {
+        if (!filter.drops(from.address(), to.address(), true, size)) {
+            send(from, to, receive);
+        }
     }
 
     long probeBytes() {
@@ -91,7 +110,7 @@ final class SimulatedInternet {
 
     /// @param from as the receiver sees it
     /// @param receive what the node at `to` does, if its NAT lets the datagram in
-    void send(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
+    private void send(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
         SimulatedPaths node = byAddress.get(to.address());
         if (node != null) {
             at(

@@ -18,6 +18,7 @@ import warren.agent.map.SelectedPath;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
@@ -44,6 +45,10 @@ final class SimulatedPaths {
         private @Nullable Endpoint left;
 
         private long leftNanos;
+
+        /// When the newest session began. The packets of older ones cannot be decrypted.
+        private long sessionNanos;
+
         private long received;
         private long sent;
         private long heardNanos = -1;
@@ -71,6 +76,8 @@ final class SimulatedPaths {
     private PeerEndpoints reach;
     private List<PeerEndpoints> known = List.of();
     private long counter;
+    private long echoBytes;
+    private int packetSize = DATAGRAM;
     private long dueNanos;
     private boolean gathering;
     private boolean entryPoint;
@@ -84,7 +91,9 @@ final class SimulatedPaths {
         IpAddress inside = IpAddress.v4(10 << 24 | number << 8 | 2);
         this.own = Endpoint.of(nat == SimulatedNat.NONE ? outside : inside, 51820);
         this.reach = Topologies.member(id, List.of(own), List.of());
-        this.finder = new PathFinder(this::ask, (entry, _) -> test(entry), internet.nowNanos());
+        this.finder =
+                new PathFinder(
+                        this::ask, this::echo, (entry, _) -> test(entry), internet.nowNanos());
     }
 
     SimulatedNat nat() {
@@ -244,6 +253,11 @@ final class SimulatedPaths {
                                     0,
                                     List.of()));
                 });
+        for (Peer peer : finder.peers()) {
+            if (peer.session() == null) { // which measures the traffic
+                peer.setSession(new ProbeSession(UNUSED_KEY, null, nowNanos));
+            }
+        }
         finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
     }
 
@@ -281,22 +295,54 @@ final class SimulatedPaths {
             link.left = link.at;
             link.leftNanos = internet.nowNanos();
             link.at = at;
+            if (path.newSession()) {
+                link.sessionNanos = internet.nowNanos();
+                link.left = null;
+            }
         }
     }
 
-    private long ask(Peer peer, Endpoint to, int hops) {
+    /// The bytes of all echo requests that this node has sent.
+    long echoBytes() {
+        return echoBytes;
+    }
+
+    /// Makes its traffic consist of full-sized packets.
+    void sendLargePackets() {
+        packetSize = 1200;
+    }
+
+    PathSnapshot.Path describe(SimulatedPaths other) {
+        return snapshot.paths().get(other.id);
+    }
+
+    private long echo(NodeId peer, int size, boolean toAgent) {
+        long number = counter++;
+        echoBytes += size;
+        link(peer).sent += size;
+        tunnel(
+                peer,
+                size,
+                node -> {
+                    node.link(id).sent += size;
+                    node.tunnel(id, size, _ -> runIf(finder.echoed(number, internet.nowNanos())));
+                });
+        return number;
+    }
+
+    private long ask(Peer peer, Endpoint to, int hops, int length) {
         long number = counter++;
         if (!to.address().isV4()) {
             askInside(peer.id(), number);
             return number;
         }
         if (Loopback.role(to) != null) {
-            carry(false, to, (node, from) -> node.asked(this, number, from, to));
+            carry(false, to, (node, from) -> node.asked(this, number, length, from, to));
             return number;
         }
         Endpoint from = router.out(to);
         if (hops == ProbeSocket.HOPS) { // others only open the NAT
-            internet.probe(from, to, node -> node.asked(this, number, from, to));
+            internet.probe(from, to, node -> node.asked(this, number, length, from, to));
         }
         return number;
     }
@@ -304,9 +350,11 @@ final class SimulatedPaths {
     private void askInside(NodeId peer, long number) {
         tunnel(
                 peer,
+                DATAGRAM,
                 node -> {
-                    node.probed(id, inside());
-                    node.tunnel(id, self -> self.answered(node, number, node.inside(), own));
+                    node.probed(id, inside(), Probe.LENGTH);
+                    node.tunnel(
+                            id, DATAGRAM, self -> self.answered(node, number, node.inside(), own));
                 });
     }
 
@@ -315,15 +363,17 @@ final class SimulatedPaths {
     }
 
     /// @param at where the probe arrived
-    private void asked(SimulatedPaths by, long number, Endpoint from, Endpoint at) {
+    private void asked(SimulatedPaths by, long number, int length, Endpoint from, Endpoint at) {
         if (isRelay(at)) {
             forwarded.put(by.id, from);
             relayNanos = relayNanos == 0 ? internet.nowNanos() + SECOND : relayNanos;
             if (internet.nowNanos() < relayNanos) {
                 return; // its process has to start
             }
+        } else if (finder.peer(by.id) != null && finder.ignores(finder.peer(by.id), from)) {
+            return;
         } else {
-            probed(by.id, from);
+            probed(by.id, from, length);
             Endpoint _ = router.out(from); // the answer opens the NAT
         }
         if (Loopback.role(from) != null) {
@@ -335,12 +385,15 @@ final class SimulatedPaths {
 
     private void answered(SimulatedPaths by, long number, Endpoint from, Endpoint seen) {
         Peer peer = finder.peer(by.id);
-        runIf(peer != null && finder.answered(peer, number, from, seen, internet.nowNanos()));
+        runIf(
+                peer != null
+                        && !finder.ignores(peer, from)
+                        && finder.answered(peer, number, from, seen, internet.nowNanos()));
     }
 
-    private void probed(NodeId by, Endpoint from) {
+    private void probed(NodeId by, Endpoint from, int length) {
         Peer peer = finder.peer(by);
-        runIf(peer != null && finder.probedBy(peer, from, internet.nowNanos()));
+        runIf(peer != null && finder.probedBy(peer, from, length, internet.nowNanos()));
     }
 
     /// Once for what arrives at about the same time, as the agent does.
@@ -357,9 +410,10 @@ final class SimulatedPaths {
     }
 
     private void sendData(NodeId peer, boolean answer) {
-        link(peer).sent += DATAGRAM;
+        link(peer).sent += packetSize;
         tunnel(
                 peer,
+                packetSize,
                 node -> {
                     if (answer) {
                         node.sendData(id, false);
@@ -370,17 +424,17 @@ final class SimulatedPaths {
     }
 
     /// Sends something through the tunnel. The receiver learns its source.
-    private void tunnel(NodeId peer, Consumer<SimulatedPaths> receive) {
+    private void tunnel(NodeId peer, int size, Consumer<SimulatedPaths> receive) {
         Endpoint to = link(peer).at;
         if (to == null) {
             return;
         }
+        long session = link(peer).sessionNanos;
         BiConsumer<SimulatedPaths, Endpoint> arrive =
                 (node, from) -> {
                     if (isRelay(to)) {
-                        node.forward(this, peer, from, receive);
-                    } else if (node.id.equals(peer)) {
-                        node.hear(id, from);
+                        node.forward(this, peer, from, session, size, receive);
+                    } else if (node.id.equals(peer) && node.hear(id, from, session)) {
                         receive.accept(node);
                     }
                 };
@@ -388,36 +442,50 @@ final class SimulatedPaths {
             carry(false, to, arrive);
         } else {
             Endpoint from = router.out(to);
-            internet.send(from, to, node -> arrive.accept(node, from));
+            internet.sendTunnelPacket(from, to, size, node -> arrive.accept(node, from));
         }
     }
 
     private void forward(
-            SimulatedPaths sender, NodeId to, Endpoint from, Consumer<SimulatedPaths> receive) {
+            SimulatedPaths sender,
+            NodeId to,
+            Endpoint from,
+            long session,
+            int size,
+            Consumer<SimulatedPaths> receive) {
         Endpoint target = forwarded.get(to);
         if (target == null || !from.equals(forwarded.get(sender.id))) {
             return;
         }
         BiConsumer<SimulatedPaths, Endpoint> arrive =
                 (node, relay) -> {
-                    node.hear(sender.id, relay);
-                    receive.accept(node);
+                    if (node.hear(sender.id, relay, session)) {
+                        receive.accept(node);
+                    }
                 };
         if (Loopback.role(target) != null) {
             carry(true, target, arrive);
         } else {
             Endpoint relay = Endpoint.of(own.address(), RelayOptions.PORT);
-            internet.send(relay, target, node -> arrive.accept(node, relay));
+            internet.sendTunnelPacket(relay, target, size, node -> arrive.accept(node, relay));
         }
     }
 
-    private void hear(NodeId peer, Endpoint from) {
+    /// Returns whether the packet is valid. A sender whose session is gone starts another after 15
+    /// s.
+    private boolean hear(NodeId peer, Endpoint from, long sessionNanos) {
         Link link = link(peer);
+        if (sessionNanos < link.sessionNanos
+                && internet.nowNanos() - link.sessionNanos < 15 * SECOND) {
+            return false;
+        }
+        link.sessionNanos = Math.max(link.sessionNanos, sessionNanos);
         if (!from.equals(link.left) || internet.nowNanos() - link.leftNanos >= SECOND) {
             link.at = from;
         }
         link.received += DATAGRAM;
         link.heardNanos = internet.nowNanos();
+        return true;
     }
 
     @Override

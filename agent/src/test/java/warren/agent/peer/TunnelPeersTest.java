@@ -43,7 +43,8 @@ class TunnelPeersTest {
     private final Map<PublicKey, NodeId> ids = new HashMap<>();
 
     private boolean holdsEndpoints = true;
-    private final PathFinder finder = new PathFinder((_, _, _) -> -1, (_, _) -> {}, 0);
+    private final PathFinder finder =
+            new PathFinder((_, _, _, _) -> -1, (_, _, _) -> -1, (_, _) -> {}, 0);
 
     private record Wanted(
             PublicKey key,
@@ -368,7 +369,7 @@ class TunnelPeersTest {
                             each.presharedKey,
                             each.allowedIps,
                             finder.snapshot().paths().get(id).switchTo(),
-                            false,
+                            DesiredPeer.Handshake.IF_NEEDED,
                             finder.peer(id).path().activity().contact().hadSession(),
                             0));
         }
@@ -385,7 +386,9 @@ class TunnelPeersTest {
                         peer.presharedKey,
                         peer.allowedIps,
                         endpoint,
-                        relayed,
+                        relayed
+                                ? DesiredPeer.Handshake.REPLACE_SESSION
+                                : DesiredPeer.Handshake.IF_NEEDED,
                         true,
                         0);
         return PeerPlan.changes(List.of(desired), device.state().peers(), Map.of(), holdsEndpoints);

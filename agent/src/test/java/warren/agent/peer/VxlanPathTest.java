@@ -52,10 +52,11 @@ class VxlanPathTest {
     private final List<Endpoint> probed = new ArrayList<>();
     private final PathFinder finder =
             new PathFinder(
-                    (_, to, _) -> {
+                    (_, to, _, _) -> {
                         probed.add(to);
                         return probed.size() - 1;
                     },
+                    (_, _, _) -> -1,
                     (_, _) -> {},
                     0);
     private final Map<NodeId, PeerState> device = new HashMap<>();

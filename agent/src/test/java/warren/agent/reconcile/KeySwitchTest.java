@@ -36,7 +36,14 @@ class KeySwitchTest {
         List<DesiredPeer> desiredPeers =
                 List.of(
                         new DesiredPeer(
-                                PEER, NEW, PresharedKey.none(), List.of(), null, false, false, 0));
+                                PEER,
+                                NEW,
+                                PresharedKey.none(),
+                                List.of(),
+                                null,
+                                DesiredPeer.Handshake.IF_NEEDED,
+                                false,
+                                0));
         List<Long> repeats = new ArrayList<>();
         long end = TimeUnit.MINUTES.toNanos(1);
         for (long nanos = 0; nanos < end; nanos = keys.dueNanos(end)) {

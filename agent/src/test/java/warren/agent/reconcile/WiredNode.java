@@ -38,6 +38,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.map.PathSnapshot;
 import warren.agent.map.SelectedPath;
+import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.process.Tool;
 import warren.agent.store.RuntimeBackup;
@@ -207,7 +208,16 @@ final class WiredNode implements AutoCloseable {
     }
 
     private static PathSnapshot.Path path(SelectedPath selected, IpAddress verified) {
-        return new PathSnapshot.Path(selected, null, verified, false, false, Set.of());
+        return new PathSnapshot.Path(
+                selected,
+                null,
+                verified,
+                false,
+                false,
+                Set.of(),
+                false,
+                TunnelHealth.PRESUMED,
+                null);
     }
 
     private static MacAddress farMac(String link) {

@@ -40,7 +40,7 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                         one.presharedKey(),
                         allowed,
                         one.endpoint(),
-                        false,
+                        DesiredPeer.Handshake.IF_NEEDED,
                         false,
                         one.persistentKeepalive()));
         return new ManyPeers(List.copyOf(moved));
@@ -57,7 +57,7 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                 new PresharedKey(shared),
                 List.of(block, IpPrefix.of(nodeAddress(number))),
                 Endpoint.of(IpAddress.v4(0xC0000200 | (number & 0xff)), 51820),
-                false,
+                DesiredPeer.Handshake.IF_NEEDED,
                 false,
                 0);
     }

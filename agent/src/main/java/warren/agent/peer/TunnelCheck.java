@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.map.TunnelHealth;
+
+/// One application of the rule that a path works only if tunnel packets of a useful size pass in
+/// both directions. Pure. It counts rounds instead of time, so a stalled agent fails no path.
+///
+/// Usually the first large echo request is answered, which ends the check. Otherwise each round
+/// adds a small request and a probe outside the tunnel, whose replies show what kind of fault it
+/// is.
+final class TunnelCheck {
+    static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// How long a symptom must last. WireGuard repeats a lost handshake after 5 s.
+    private static final int ROUNDS = 12;
+
+    /// A trial that fails interrupts traffic, so it is short.
+    private static final int TRIAL_ROUNDS = 4;
+
+    /// A doubtful path must answer three of four requests, so that a lucky packet proves nothing.
+    private static final int BURST = 4;
+
+    private static final int QUORUM = 3;
+
+    /// From the weakest evidence to the strongest.
+    enum Reply {
+        NONE,
+        PROBE,
+        SMALL,
+        LARGE
+    }
+
+    /// What to send now.
+    ///
+    /// @param large how many large echo requests
+    record Round(int number, int large) {
+        /// The peer's kernel answers pings even without an agent, but a firewall may drop them. So
+        /// every other round addresses the agent.
+        boolean toAgent() {
+            return number % 2 == 1;
+        }
+
+        /// Whether to add the small request and the probe.
+        boolean diagnoses() {
+            return number > 0;
+        }
+
+        /// Whether both the peer's kernel and its agent have had their turn.
+        boolean isLate() {
+            return number > 1;
+        }
+    }
+
+    private final boolean trial;
+    private final boolean doubtful;
+    private final Map<Integer, Integer> largeReplies = new HashMap<>();
+
+    private int round;
+    private int firstValidRound;
+    private int lastReplyRound;
+    private Reply best = Reply.NONE;
+    private int bestSinceRound;
+
+    /// @param trial whether the path is replacing one that works
+    /// @param lossy whether the last check found heavy loss
+    TunnelCheck(boolean trial, boolean lossy) {
+        this.trial = trial;
+        this.doubtful = trial || lossy;
+    }
+
+    Round next() {
+        return new Round(round++, trial || best == Reply.LARGE ? BURST : 1);
+    }
+
+    /// Discards the replies so far, because they say nothing about a new endpoint.
+    void endpointChanged() {
+        firstValidRound = round;
+        best = Reply.NONE;
+    }
+
+    /// Notes a reply, and returns whether the path has passed.
+    boolean answered(Round request, Reply reply) {
+        if (request.number < firstValidRound) {
+            return false;
+        }
+        lastReplyRound = round;
+        if (reply.compareTo(best) > 0) {
+            best = reply;
+            bestSinceRound = round;
+        }
+        int needed = doubtful || request.isLate() ? QUORUM : 1;
+        return reply == Reply.LARGE
+                && largeReplies.merge(request.number, 1, Integer::sum) >= needed;
+    }
+
+    /// Why the path has failed; null while the check continues.
+    @Nullable TunnelHealth failure() {
+        boolean lasting = best != Reply.NONE && lastReplyRound - bestSinceRound >= ROUNDS;
+        if (trial ? round >= TRIAL_ROUNDS : lasting) {
+            return switch (best) {
+                case NONE -> TunnelHealth.SILENT;
+                case PROBE -> TunnelHealth.FILTERED;
+                case SMALL -> TunnelHealth.SMALL_ONLY;
+                case LARGE -> TunnelHealth.LOSSY;
+            };
+        }
+        return round - lastReplyRound >= ROUNDS ? TunnelHealth.SILENT : null;
+    }
+}

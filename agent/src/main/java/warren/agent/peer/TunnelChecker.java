@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import warren.agent.host.Deadlines;
+import warren.agent.host.ProbeSocket;
+import warren.agent.map.TunnelHealth;
+import warren.agent.peer.TunnelCheck.Reply;
+import warren.agent.peer.TunnelCheck.Round;
+import warren.cluster.node.BoundedMap;
+import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+
+/// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
+/// Confined to the `paths` loop.
+final class TunnelChecker {
+    /// A probe of this length asks the peer for a check of its own. A peer that receives nothing
+    /// and has nothing to send would not notice the fault, nor register with a relay.
+    static final int ALERT_PROBE_LENGTH = Probe.LENGTH + 1;
+
+    /// The pause between checks of a busy or failing peer.
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /// With many such peers, each adds this much to the pause: ten checks a second at most.
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// All idle peers together get one check in this time.
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /// Trials and entry points are exempt, because other traffic waits for their results.
+    private static final int MAX_RUNNING = 32;
+
+    private static final int MAX_PENDING = 2048;
+
+    interface Outbox {
+        /// Sends an echo request through the tunnel, and returns the number of its reply.
+        ///
+        /// @param size the length of the IP packet, in both directions; 0 for the shortest
+        /// @param toAgent whether the peer's agent is to reply instead of its kernel
+        long echo(NodeId peer, int size, boolean toAgent);
+    }
+
+    private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
+
+    private final Outbox echoes;
+    private final PathFinder.Outbox probes;
+    private final Runnable onTrouble;
+    private final Map<Long, Request> pendingEchoes = BoundedMap.byAge(MAX_PENDING);
+    private final Map<Long, Request> pendingProbes = BoundedMap.byAge(MAX_PENDING);
+
+    private long roundNanos;
+    private long idleNanos;
+    private boolean working;
+
+    /// @param onTrouble called while a running peer leaves large packets unanswered
+    TunnelChecker(Outbox echoes, PathFinder.Outbox probes, Runnable onTrouble, long nowNanos) {
+        this.echoes = echoes;
+        this.probes = probes;
+        this.onTrouble = onTrouble;
+        this.roundNanos = nowNanos;
+        this.idleNanos = nowNanos + IDLE_NANOS;
+    }
+
+    /// Starts the checks that are due. All checks share their rounds, which saves wake-ups.
+    void run(Collection<Peer> peers, long nowNanos) {
+        peers.forEach(peer -> peer.health().update(peer.endpoints().alive()));
+        if (roundNanos - nowNanos > 0) {
+            return;
+        }
+        start(peers, nowNanos);
+        working = false;
+        for (Peer peer : peers) {
+            TunnelCheck check = peer.health().check();
+            if (check != null && peer.path().pending() == null) {
+                working = true;
+                roundNanos = nowNanos + TunnelCheck.ROUND_NANOS;
+                advance(peer, check, nowNanos);
+            }
+        }
+    }
+
+    private void start(Collection<Peer> peers, long nowNanos) {
+        List<Peer> waiting = new ArrayList<>();
+        int running = 0;
+        int regular = 0;
+        for (Peer peer : peers) {
+            PeerHealth.Need need = peer.checkNeed(nowNanos);
+            regular += need == PeerHealth.Need.REGULAR ? 1 : 0;
+            if (peer.health().check() != null) {
+                running++;
+            } else if (need != PeerHealth.Need.NONE) {
+                waiting.add(peer);
+            }
+        }
+        waiting.sort(Comparator.comparingLong(peer -> peer.health().endedNanos() - nowNanos));
+        long pauseNanos = Math.max(PAUSE_NANOS, regular * SHARE_NANOS);
+        for (Peer peer : waiting) {
+            boolean exempt = peer.path().isOnTrial() || peer.endpoints().entryPoint();
+            if ((exempt || running < MAX_RUNNING)
+                    && takeTurn(peer, exempt ? PAUSE_NANOS : pauseNanos, nowNanos)) {
+                peer.health().start();
+                running++;
+            }
+        }
+    }
+
+    private boolean takeTurn(Peer peer, long pauseNanos, long nowNanos) {
+        PeerHealth.Need need = peer.checkNeed(nowNanos);
+        if (need == PeerHealth.Need.OCCASIONAL && idleNanos - nowNanos <= 0) {
+            idleNanos = nowNanos + IDLE_NANOS;
+            return true;
+        }
+        return need == PeerHealth.Need.NOW
+                || (need == PeerHealth.Need.REGULAR
+                        && nowNanos - peer.health().endedNanos() >= pauseNanos);
+    }
+
+    private void advance(Peer peer, TunnelCheck check, long nowNanos) {
+        TunnelHealth failure = check.failure();
+        if (failure != null) {
+            peer.health().failed(failure, nowNanos);
+            return;
+        }
+        Round round = check.next();
+        for (int i = 0; i < round.large(); i++) {
+            echo(new Request(peer, check, round, Reply.LARGE), peer.usefulSize());
+        }
+        if (!round.diagnoses()) {
+            return;
+        }
+        echo(new Request(peer, check, round, Reply.SMALL), 0);
+        Endpoint at = peer.path().current();
+        if (at != null && !peer.path().isRelayed()) { // a relay forwards no probes
+            int length = round.isLate() ? ALERT_PROBE_LENGTH : Probe.LENGTH;
+            long counter = probes.send(peer, at, ProbeSocket.HOPS, length);
+            pendingProbes.put(counter, new Request(peer, check, round, Reply.PROBE));
+        }
+    }
+
+    private void echo(Request request, int size) {
+        pendingEchoes.put(echoes.echo(request.peer.id(), size, request.round.toAgent()), request);
+        ProbeSession session = request.peer.session();
+        if (session != null) {
+            session.discount(size);
+        }
+    }
+
+    /// Handles the reply to an echo request, and returns whether it has ended a check.
+    boolean echoed(long number, long nowNanos) {
+        Request request = pendingEchoes.remove(number);
+        return request != null && answered(request, nowNanos);
+    }
+
+    /// Handles the reply to any probe.
+    void probeAnswered(Peer peer, long counter, long nowNanos) {
+        Request request = pendingProbes.get(counter);
+        if (request != null && request.peer.equals(peer)) {
+            pendingProbes.remove(counter);
+            boolean _ = answered(request, nowNanos);
+        }
+    }
+
+    private boolean answered(Request request, long nowNanos) {
+        PeerHealth health = request.peer.health();
+        health.update(request.peer.endpoints().alive());
+        if (!request.check.equals(health.check())) {
+            return false;
+        }
+        boolean passed = request.check.answered(request.round, request.reply);
+        if (passed) {
+            health.passed(nowNanos);
+        } else if (request.round.isLate()) {
+            onTrouble.run();
+        }
+        return passed;
+    }
+
+    /// When [#run] has a round to send, or `otherwise` if that is earlier.
+    long dueNanos(long otherwise) {
+        return working ? Deadlines.earlier(roundNanos, otherwise) : otherwise;
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.cluster.node.FastCurves;
+import warren.control.Finding;
+import warren.control.PeerStatus;
+import warren.control.WhyRequest;
+
+/// What two whole agents report when an agent and its tunnel do not fail together.
+@ExtendWith(FastCurves.class)
+class TunnelHealthTest {
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+
+    @BeforeEach
+    void twoNodes() throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        a = agents.init("a");
+        b = agents.join("b", a);
+        pass(20);
+    }
+
+    private void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+
+    private List<String> problems() throws IOException {
+        return a.daemon().status().findings().stream().map(Finding::code).toList();
+    }
+
+    private PeerStatus peer() throws IOException {
+        return a.daemon().node().peers().getFirst();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, tunnel-filtered", "540, mtu-black-hole"})
+    void statusAndWhyNameAFilterUntilItIsRemoved(int largest, String code) throws IOException {
+        agents.network().filterTunnels(largest);
+        pass(30);
+        assertEquals(List.of(code), problems());
+        assertEquals(
+                code,
+                a.daemon().node().why(new WhyRequest(null, "b")).findings().getFirst().code());
+        assertEquals("none", peer().path());
+
+        agents.network().filterTunnels(Integer.MAX_VALUE);
+        pass(30);
+        assertEquals(List.of(), problems());
+        assertEquals("direct", peer().path());
+    }
+
+    @Test
+    void aJoinOverTcpRevivesNoPeer() throws IOException {
+        agents.network().filterTunnels(0);
+        pass(30);
+        for (int second = 0; second < 120; second++) {
+            assertEquals("dead", peer().state(), "after " + second + " s");
+            pass(1);
+        }
+    }
+
+    @Test
+    void aRejoinThatBringsANewSecretAlsoUpdatesThePresharedKey() throws IOException {
+        b.powerOff();
+        a.daemon().node().rotate();
+        int newest = a.daemon().status().secret().epoch();
+        agents.network().filterTunnels(0);
+        b.restart();
+        for (int second = 0;
+                second < 60 && b.daemon().node().secret().epoch() != newest;
+                second++) {
+            pass(1);
+        }
+        assertEquals(newest, b.daemon().node().secret().epoch());
+        pass(1);
+        assertEquals(List.of(), a.daemon().node().secret().waiting());
+        assertTrue(a.host().tunnel().agreesWith(b.host().tunnel()));
+    }
+
+    @Test
+    void forcingWebSocketNeedsAnEntryPoint() throws IOException {
+        a.configure("transport = websocket");
+        pass(5);
+        assertEquals(List.of("no-entry-point"), problems());
+    }
+}

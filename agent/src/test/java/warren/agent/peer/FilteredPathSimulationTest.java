@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.TunnelHealth;
+import warren.net.IpAddress;
+
+/// Firewalls that pass probes, but not the tunnel's traffic, on virtual time. The seed decides the
+/// order of the nodes' IDs, their NATs and when things happen.
+class FilteredPathSimulationTest {
+    private final long seed = Long.getLong("warren.seed", 1);
+
+    enum Filter {
+        WIREGUARD,
+        OUTBOUND_WIREGUARD,
+        INBOUND_WIREGUARD,
+        LARGE,
+        OUTBOUND_LARGE,
+        INBOUND_LARGE;
+
+        TunnelHealth symptom() {
+            return name().endsWith("LARGE") ? TunnelHealth.SMALL_ONLY : TunnelHealth.FILTERED;
+        }
+
+        boolean drops(boolean outbound, boolean wireguard, int size) {
+            return !name().startsWith(outbound ? "INBOUND" : "OUTBOUND")
+                    && (symptom() == TunnelHealth.FILTERED ? wireguard : size > 540);
+        }
+    }
+
+    private final Random random = new Random(seed * 0x9e3779b97f4a7c15L);
+    private final SimulatedInternet internet = new SimulatedInternet();
+    private final Map<String, List<Object>> states = new HashMap<>();
+    private final List<String> history = new ArrayList<>();
+    private SimulatedPaths hub;
+    private SimulatedPaths member;
+    private SimulatedPaths filtered;
+
+    private void cluster(boolean entryPoint) {
+        List<Runnable> steps =
+                new ArrayList<>(
+                        List.of(
+                                () -> hub = internet.add(SimulatedNat.NONE),
+                                () -> member = addAnywhere(),
+                                () -> filtered = addAnywhere()));
+        Collections.shuffle(steps, random);
+        steps.forEach(Runnable::run);
+        if (entryPoint) {
+            hub.listen(true);
+        }
+        for (SimulatedPaths node : internet.nodes()) {
+            node.sendLargePackets();
+            internet.nodes().stream().filter(it -> it != node).forEach(node::talkTo);
+        }
+    }
+
+    private SimulatedPaths addAnywhere() {
+        return internet.add(
+                random.nextBoolean() ? SimulatedNat.NONE : SimulatedNat.PORT_RESTRICTED);
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            internet.pass(TimeUnit.SECONDS.toNanos(1));
+            note("to the hub", filtered, hub);
+            note("from the hub", hub, filtered);
+            note("to the member", filtered, member);
+            note("from the member", member, filtered);
+        }
+    }
+
+    private void note(String direction, SimulatedPaths from, SimulatedPaths to) {
+        PathSnapshot.Path path = from.describe(to);
+        List<Object> state =
+                path == null
+                        ? List.of()
+                        : List.of(path.selected().getClass().getSimpleName(), path.health());
+        if (!state.equals(states.put(direction, state))) {
+            history.add(
+                    TimeUnit.NANOSECONDS.toSeconds(internet.nowNanos())
+                            + " s "
+                            + direction
+                            + " "
+                            + state);
+        }
+    }
+
+    private void install(Filter filter, SimulatedPaths... towards) {
+        IpAddress own = filtered.router().address();
+        List<IpAddress> others = Stream.of(towards).map(it -> it.router().address()).toList();
+        internet.filter(
+                (from, to, wireguard, size) ->
+                        ((from.equals(own) && others.contains(to))
+                                        || (to.equals(own) && others.contains(from)))
+                                && filter.drops(from.equals(own), wireguard, size));
+    }
+
+    private Supplier<String> describe(SimulatedPaths peer) {
+        return () -> "seed %d, %s to %s: %s".formatted(seed, filtered, peer, history);
+    }
+
+    /// Passes time, and checks that traffic stops for no longer than a trial takes.
+    ///
+    /// @return how often either end tried the direct path
+    private int assertTrafficFlows(int seconds, SimulatedPaths peer) {
+        int trials = 0;
+        int stalled = 0;
+        boolean wasDirect = false;
+        for (int second = 0; second < seconds; second++) {
+            stalled = filtered.reaches(peer) && peer.reaches(filtered) ? 0 : stalled + 1;
+            assertTrue(stalled <= 1, describe(peer));
+            boolean direct = !filtered.path(peer).isIndirect() || !peer.path(filtered).isIndirect();
+            trials += direct && !wasDirect ? 1 : 0;
+            wasDirect = direct;
+            pass(1);
+        }
+        return trials;
+    }
+
+    private void assertReturnsToDirectPaths() {
+        internet.filter((_, _, _, _) -> false);
+        pass(660);
+        for (SimulatedPaths peer : List.of(hub, member)) {
+            assertFalse(filtered.path(peer).isIndirect(), describe(peer));
+            assertNull(filtered.describe(peer).avoided(), describe(peer));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fallsBackToWebSocketWithin30Seconds(Filter filter) {
+        cluster(true);
+        pass(random.nextBoolean() ? 0 : 60 + random.nextInt(20));
+        install(filter, hub, member);
+        pass(30);
+        assertEquals(0, assertTrafficFlows(120, member), describe(member));
+        assertEquals(2, assertTrafficFlows(900, hub), describe(hub));
+        assertEquals(filter.symptom(), filtered.describe(hub).avoided(), describe(hub));
+        assertReturnsToDirectPaths();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fallsBackToARelayWithin30Seconds(Filter filter) {
+        cluster(false);
+        pass(random.nextBoolean() ? 0 : 60 + random.nextInt(20));
+        install(filter, member);
+        pass(30);
+        int trials = assertTrafficFlows(900, member);
+        assertTrue(trials <= 5, describe(member));
+        assertReturnsToDirectPaths();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void withoutAnAlternativeTheFaultIsReportedUntilItEnds(Filter filter) {
+        cluster(false);
+        pass(60);
+        install(filter, hub, member);
+        pass(30);
+        for (int left = 100 + random.nextInt(60); left > 0; left--) {
+            assertTrue(filtered.describe(hub).health().isFailure(), describe(hub));
+            assertTrue(filtered.describe(member).health().isFailure(), describe(member));
+            pass(1);
+        }
+        internet.filter((_, _, _, _) -> false);
+        pass(30);
+        for (SimulatedPaths peer : List.of(hub, member)) {
+            assertTrue(filtered.reaches(peer), describe(peer));
+            assertEquals(TunnelHealth.PRESUMED, filtered.describe(peer).health(), describe(peer));
+        }
+    }
+
+    @Test
+    void moderateLossFailsNoPath() {
+        cluster(true);
+        pass(60);
+        internet.filter((_, _, _, _) -> random.nextInt(100) < 5);
+        for (int second = 0; second < 600; second++) {
+            pass(1);
+            assertFalse(filtered.describe(hub).health().isFailure(), describe(hub));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 30})
+    void idlePeersShareOneCheckInTenSeconds(int peers) {
+        SimulatedPaths node = internet.add(SimulatedNat.NONE);
+        for (int i = 0; i < peers; i++) {
+            node.talkTo(internet.add(SimulatedNat.NONE));
+        }
+        pass(60);
+        long before = node.echoBytes();
+        pass(100);
+        assertEquals(10, (node.echoBytes() - before) / 1200.0, 1);
+    }
+}

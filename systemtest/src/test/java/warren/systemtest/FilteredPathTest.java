@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.lab.Lan;
+import warren.lab.Office;
+import warren.lab.WarrenNode;
+
+/// A node behind a firewall that passes probes. `FilteredPathSimulationTest` checks the time
+/// limits.
+@Tag("root")
+@Tag("long")
+final class FilteredPathTest {
+    @AutoClose private final Lan internet = new Lan();
+    @AutoClose private final Office office = Office.on(internet, 1);
+    private final WarrenNode entry = Dist.node(internet, "entry", 1);
+    private final WarrenNode member = Dist.node(internet, "member", 2);
+    private final WarrenNode filtered =
+            new WarrenNode(office.machine("filtered", 2), Dist.launcher());
+
+    private void start() {
+        entry.configure("websocket = 443");
+        entry.initEntryPoint(443);
+        member.join(entry);
+        filtered.join(entry);
+        Interruption.containers(filtered, member);
+    }
+
+    private void awaitWebSocket() {
+        Paths.await(filtered, "entry", "websocket");
+        Paths.await(filtered, "member", "websocket, relayed by entry");
+        filtered.inContainer("ca", "ping", "-c1", "-w60", "-s20000", "10.100.0.3").orFail();
+    }
+
+    @Test
+    void fallsBackAndNamesTheFilter() {
+        start();
+        Paths.await(filtered, "member", "direct");
+        Interruption.assertRecovers(
+                filtered, member, "WireGuard filtered", 30, office::filterWireguard);
+        awaitWebSocket();
+        filtered.await(
+                "status names the filter",
+                agent ->
+                        agent.status()
+                                .problems()
+                                .toString()
+                                .contains(
+                                        "something filters WireGuard on the direct path to entry"));
+        awaitWebSocket();
+    }
+
+    @Test
+    void theTransportSettingForcesWebSocket() {
+        filtered.configure("transport = websocket");
+        start();
+        awaitWebSocket();
+        for (WarrenNode node : List.of(entry, member, filtered)) {
+            node.await("no problems", agent -> agent.status().problems().isEmpty());
+        }
+    }
+}
