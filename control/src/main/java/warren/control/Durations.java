@@ -15,13 +15,18 @@ public final class Durations {
     private static final String SYNTAX = "expected a duration such as 90s, 15m, 1h or 30d";
     private static final Pattern TERM = Pattern.compile(" *([0-9]+) *([a-z]+) *");
 
+    private static final Pattern MINUTE_OR_MONTH = Pattern.compile("^ *[0-9]+ *M(?![A-Za-z])");
+
     private Durations() {}
 
     /// Parses whole numbers with units in descending order, such as `1h30m` or `1 Day`. The total
-    /// must be positive and at most [#MAX].
+    /// must be positive and at most [#MAX]. `1M` is refused, because it may mean a month.
     ///
     /// @throws IllegalArgumentException saying what was expected
     public static Duration parse(String text) {
+        if (MINUTE_OR_MONTH.matcher(text).find()) {
+            throw new IllegalArgumentException(SYNTAX);
+        }
         String lower = text.toLowerCase(Locale.ROOT);
         Matcher term = TERM.matcher(lower);
         BigInteger seconds = BigInteger.ZERO;
