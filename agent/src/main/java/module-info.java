@@ -2,7 +2,10 @@
 
 /// The node's daemon. It computes the desired state from records and containers, and reconciles the
 /// kernel with it.
-@SuppressWarnings("requires-automatic") // packaging/add-descriptors makes them explicit
+@SuppressWarnings({
+    "module", // warren.cli is compiled later
+    "requires-automatic" // packaging/add-descriptors makes them explicit
+})
 module warren.agent {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
@@ -20,4 +23,6 @@ module warren.agent {
 
     exports warren.agent;
     exports warren.agent.config;
+    exports warren.agent.port to
+            warren.cli;
 }

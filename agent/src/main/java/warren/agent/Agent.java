@@ -20,6 +20,7 @@ import warren.agent.host.LinuxHost;
 import warren.agent.kernel.Ipv6;
 import warren.agent.node.Daemon;
 import warren.agent.node.Teardown;
+import warren.agent.port.PortTable;
 import warren.agent.store.AgentLock;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
@@ -61,6 +62,7 @@ public final class Agent {
     /// @throws IOException if the agent cannot start; the message is the one line to print
     public static void run(AgentConfig config, boolean verbose)
             throws IOException, InterruptedException {
+        new PortTable(config).requireNoCollision(AgentConfig.FILE);
         Logs.configure(verbose);
         shortenDnsCache();
         CountDownLatch stopped = new CountDownLatch(1);

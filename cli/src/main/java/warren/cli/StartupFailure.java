@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.port.PortTable;
 import warren.control.Problem;
 import warren.control.RefusedException;
 
@@ -24,7 +25,7 @@ final class StartupFailure {
             return refused;
         }
         try {
-            var _ = AgentConfig.load(config);
+            new PortTable(AgentConfig.load(config)).requireNoCollision(config);
             return refused;
         } catch (IOException e) {
             return new RefusedException(

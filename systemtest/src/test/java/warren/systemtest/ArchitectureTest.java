@@ -63,12 +63,13 @@ final class ArchitectureTest {
             agent.tunnel may use problem process kernel store
             agent.migration may use store container
             agent.dns may use problem kernel firewall container
+            agent.port may use config kernel dns
             agent.host may use dns process kernel firewall fastpath container tunnel
             agent.member may use problem store host
             agent.invitation may use problem api host store member
             agent.map may use kernel container device member
             agent.peer may use problem host kernel firewall tunnel map
-            agent.websocket may use problem config store host member peer
+            agent.websocket may use problem config store host kernel member peer
             agent.names may use problem config dns host kernel container device member map
             agent.access may use problem store host firewall container map names
             agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names access

@@ -74,9 +74,6 @@ final class ConfigFile {
                                 + ")");
             }
         }
-        if (problems.isEmpty()) {
-            problems.addAll(PortCollisions.collisions(config));
-        }
         if (config.services().forcesWebSocket() && config.services().webSocket() != null) {
             problems.add(
                     "`transport = websocket` conflicts with `websocket`"

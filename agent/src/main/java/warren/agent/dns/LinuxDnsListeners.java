@@ -20,7 +20,7 @@ import warren.net.IpAddress;
 /// The real sockets: in each container, on the containers' gateway and on the host's loopback.
 public final class LinuxDnsListeners implements DnsListeners {
     private static final IpAddress LOCALHOST = IpAddress.parse("127.0.0.1");
-    private static final int HOST_PORT = 61053;
+    public static final int HOST_PORT = 61053;
 
     private final DnsListener.Shared shared;
     private final Upstream upstream;

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -157,6 +158,10 @@ public interface Host extends InstantSource {
 
     /// Creates the listeners for DNS queries, on the host and inside containers.
     DnsListeners openDns(DnsHandler handler) throws IOException;
+
+    /// Keeps the kernel from assigning these ports by chance, and releases those of an earlier
+    /// call. The reservation outlives the agent.
+    void reservePorts(Set<Integer> ports, Path runDirectory);
 
     /// Checks the join port before the machine becomes a node.
     ///

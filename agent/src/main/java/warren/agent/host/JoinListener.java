@@ -22,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.PortHolder;
 import warren.cluster.join.JoinLimiter;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
@@ -94,7 +95,11 @@ final class JoinListener implements Closeable {
         } catch (IOException e) {
             server.close();
             throw new IOException(
-                    "cannot listen for joins on TCP " + port + ": " + e.getMessage(), e);
+                    "cannot listen for joins on TCP "
+                            + port
+                            + ": "
+                            + PortHolder.TCP.explain(e, port),
+                    e);
         }
     }
 

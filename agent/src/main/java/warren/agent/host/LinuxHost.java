@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -38,6 +39,7 @@ import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
+import warren.agent.kernel.ReservedPorts;
 import warren.agent.kernel.TcpConnections;
 import warren.agent.process.ProcessStarter;
 import warren.agent.process.ServiceSupervisor;
@@ -271,6 +273,15 @@ public final class LinuxHost implements Host {
     @Override
     public DnsListeners openDns(DnsHandler handler) throws IOException {
         return new LinuxDnsListeners(handler, random());
+    }
+
+    @Override
+    public void reservePorts(Set<Integer> ports, Path runDirectory) {
+        try {
+            ReservedPorts.set(ports, runDirectory);
+        } catch (IOException e) { // the node nearly always works without it
+            LOG.log(Level.WARNING, "cannot update the reserved ports reason={0}", e.toString());
+        }
     }
 
     @Override

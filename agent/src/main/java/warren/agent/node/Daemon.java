@@ -198,6 +198,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tunnel.use(TunnelName.choose(config.interfaceName(), files, kernel.snapshot()));
         }
         files.saveInterface(config.interfaceName(), tunnel.interfaceName());
+        resources.reservePorts();
         Restart prepared = Restart.prepare(host, files, saved, config.joinPort());
         JoinedNode resumed = JoinedNode.start(host, config, prepared, files);
         adopt(resumed);
@@ -281,6 +282,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             resources.requireFree(snapshot);
             NodeMaker maker = new NodeMaker(host, config, kernel, files, unanswered);
             try {
+                resources.reservePorts();
                 created = creation.make(maker);
                 SavedNode saved = created.node();
                 files.saveInterface(config.interfaceName(), tunnel.interfaceName());

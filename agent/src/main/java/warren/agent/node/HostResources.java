@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
@@ -17,7 +18,9 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
+import warren.agent.kernel.PortHolder;
 import warren.agent.kernel.Snapshot;
+import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
@@ -91,11 +94,22 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         try (PacketFilter filter = host.openFilter(config.runDirectory())) {
             filter.remove();
         }
+        releasePorts();
         RuntimeBackup.delete(config.runDirectory());
+    }
+
+    /// Call it before the node opens any socket. The default ports lie in Linux's ephemeral range.
+    void reservePorts() {
+        host.reservePorts(new PortTable(config).numbers(), config.runDirectory());
+    }
+
+    private void releasePorts() {
+        host.reservePorts(Set.of(), config.runDirectory());
     }
 
     /// Makes sure that after a failure this machine is not a node, even when the agent restarts.
     void undo(IOException failure) {
+        releasePorts();
         try {
             files.forget();
             host.tunnel().remove();
@@ -122,7 +136,10 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
             host.refuseTakenTunnelPort(config.tunnelPort());
         } catch (SocketException e) {
             String error =
-                    "cannot use UDP " + config.tunnelPort() + " for the tunnel: " + e.getMessage();
+                    "cannot use UDP "
+                            + config.tunnelPort()
+                            + " for the tunnel: "
+                            + PortHolder.UDP.explain(e, config.tunnelPort());
             throw Refusal.of(error, "choose another port in " + AgentConfig.FILE);
         }
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import warren.agent.config.AgentConfig;
+import warren.agent.kernel.PortHolder;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.DesiredPeer;
@@ -99,9 +100,10 @@ record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
             tunnel.apply(change);
         } catch (UapiException | NetlinkException e) {
             if (errno(e) == Errno.EADDRINUSE) {
+                int port = Objects.requireNonNull(change.listenPort());
                 throw new ProblemException(
                         ProblemCode.TUNNEL_PORT_IN_USE.of(
-                                "another program uses UDP " + change.listenPort(),
+                                PortHolder.UDP.name(port) + " uses UDP " + port,
                                 "stop it, or choose another port in " + AgentConfig.FILE),
                         e);
             }

@@ -179,19 +179,6 @@ final class ConfigFileTest {
     }
 
     @Test
-    void refusesCollidingPorts() throws IOException {
-        assertRefused("device-port = 51820", "`device-port` and `port` both use UDP 51820");
-        assertRefused("device-port = 51822", "`device-port` and `relay`");
-        assertRefused("device-port = 4789", "`device-port` and VXLAN");
-        assertRefused("websocket = 51821", "`websocket` and `join-port`");
-        assertRefused("metrics = 127.0.0.1:51821", "`metrics` and `join-port`");
-        assertRefused("metrics = 127.0.0.1:443\nwebsocket = 443", "`metrics` and `websocket`");
-        assertEquals(51820, services("device-port = 51820", "port = 51830").devicePort());
-        assertEquals(ServiceSettings.DEFAULTS, services("port = 51822"));
-        assertEquals(ServiceSettings.DEFAULTS, services("port = 51823"));
-    }
-
-    @Test
     void acceptsCommonSpellingsOfProxyAndListener() throws IOException {
         assertEquals("", services("proxy = None").proxy());
         assertEquals("", services("proxy =").proxy());

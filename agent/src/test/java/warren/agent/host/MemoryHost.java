@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -63,6 +64,7 @@ public final class MemoryHost implements Host {
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
     private boolean relayPortTaken;
+    private Set<Integer> reservedPorts = Set.of();
     private boolean dropsPings;
     private boolean portTaken;
     private boolean portCheckFails;
@@ -412,6 +414,15 @@ public final class MemoryHost implements Host {
     /// The DNS handler for this machine's containers; null if there is none.
     public @Nullable DnsHandler dns() {
         return dns;
+    }
+
+    @Override
+    public void reservePorts(Set<Integer> ports, Path runDirectory) {
+        reservedPorts = ports;
+    }
+
+    public Set<Integer> reservedPorts() {
+        return reservedPorts;
     }
 
     @Override

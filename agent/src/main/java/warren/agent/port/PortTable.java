@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.port;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.agent.config.AgentConfig;
+import warren.agent.config.ServiceSettings;
+import warren.agent.dns.LinuxDnsListeners;
+import warren.agent.kernel.VxlanDevice;
+import warren.net.Endpoint;
+import warren.tunnel.relay.RelayOptions;
+
+/// The ports on which a node listens, now or on demand. Fixed ports below 1024 are left out,
+/// because the kernel never assigns those by chance. Immutable.
+public final class PortTable {
+    private static final String UDP = "UDP";
+    private static final String TCP = "TCP";
+
+    /// @param user the setting or feature, as messages name it
+    /// @param address null for all addresses
+    /// @param exclusive whether sharing the port with an earlier entry makes the settings invalid
+    private record Entry(
+            String user, String protocol, int port, @Nullable Endpoint address, boolean exclusive) {
+        boolean overlaps(Entry other) {
+            return protocol.equals(other.protocol)
+                    && port == other.port
+                    && (address == null || other.address == null || address.equals(other.address));
+        }
+    }
+
+    private final List<Entry> entries = new ArrayList<>();
+    private final Entry devices;
+
+    /// @param config with the options of `warren agent` applied
+    public PortTable(AgentConfig config) {
+        ServiceSettings services = config.services();
+        entries.add(new Entry("`port`", UDP, config.tunnelPort(), null, true));
+        // `port` may equal the default port of a feature that starts on demand, because such a
+        // node works as long as the feature is unused.
+        if (config.relayMbit() > 0) {
+            entries.add(new Entry("`relay`", UDP, RelayOptions.PORT, null, false));
+        }
+        entries.add(new Entry("VXLAN for `trust`", UDP, VxlanDevice.PORT, null, false));
+        boolean chosen = services.devicePort() != AgentConfig.standard().services().devicePort();
+        devices = new Entry("`device-port`", UDP, services.devicePort(), null, chosen);
+        entries.add(devices);
+        entries.add(new Entry("`join-port`", TCP, config.joinPort(), null, true));
+        addListener("`websocket`", services.webSocket());
+        addListener("`metrics`", services.metrics());
+        entries.add(new Entry("DNS for devices", UDP, LinuxDnsListeners.HOST_PORT, null, false));
+    }
+
+    private void addListener(String user, @Nullable Endpoint at) {
+        if (at != null) {
+            boolean wildcard = at.address().toInetAddress().isAnyLocalAddress();
+            entries.add(new Entry(user, TCP, at.port(), wildcard ? null : at, true));
+        }
+    }
+
+    /// The port numbers of both protocols.
+    public Set<Integer> numbers() {
+        return Set.copyOf(entries.stream().map(Entry::port).toList());
+    }
+
+    /// The other setting or feature that has the devices' port; null if there is none.
+    public @Nullable String otherUserOfDevicePort() {
+        return earlierUser(devices);
+    }
+
+    /// @throws IOException naming `file`, and both users of each port that cannot be shared
+    public void requireNoCollision(Path file) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Entry entry : entries) {
+            String other = earlierUser(entry);
+            if (entry.exclusive && other != null) {
+                found.add(
+                        "%s and %s both use %s %s (change %s)"
+                                .formatted(
+                                        entry.user, other, entry.protocol, entry.port, entry.user));
+            }
+        }
+        if (!found.isEmpty()) {
+            throw new IOException(file + ": invalid settings: " + String.join(", ", found));
+        }
+    }
+
+    private @Nullable String earlierUser(Entry entry) {
+        return entries.subList(0, entries.indexOf(entry)).stream()
+                .filter(entry::overlaps)
+                .map(Entry::user)
+                .findFirst()
+                .orElse(null);
+    }
+}
