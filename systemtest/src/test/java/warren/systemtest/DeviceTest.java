@@ -107,13 +107,15 @@ final class DeviceTest {
     @Order(1)
     void aPortInUseIsRefused() {
         Machine machine = gateway.machine();
+        assertTrue(
+                machine.sh("sysctl -n net.ipv4.ip_local_reserved_ports").contains("51820-51823"));
         Running holder = holdUdpPort(51823);
 
         Command.Result result = gateway.warren("device", "add", "laptop");
         holder.signal("KILL");
 
         assertEquals(1, result.exit());
-        assertTrue(result.err().contains("UDP 51823 is in use"), result.err());
+        assertTrue(result.err().contains("UDP 51823 is in use by perl (PID "), result.err());
         assertFalse(machine.succeeds("ip", "link", "show", "wrdev"));
     }
 

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.MetricsRoute;
+import warren.agent.kernel.PortHolder;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.net.Endpoint;
@@ -43,7 +44,10 @@ public final class MetricsListener implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             Finding found =
                     ProblemCode.METRICS_NOT_LISTENING.of(
-                            "cannot serve metrics on " + address + ": " + e.getMessage(),
+                            "cannot serve metrics on "
+                                    + address
+                                    + ": "
+                                    + PortHolder.TCP.explain(e, address.port()),
                             "free the port, or change `metrics` in agent.conf and restart the agent");
             if (!found.equals(problem)) {
                 LOG.log(Level.WARNING, "{0}", found.line());

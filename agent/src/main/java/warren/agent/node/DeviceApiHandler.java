@@ -18,11 +18,12 @@ import warren.agent.device.WgQuickFile;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.PortHolder;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
+import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Attachments;
@@ -40,7 +41,6 @@ import warren.net.IpAddress;
 import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
-import warren.tunnel.relay.RelayOptions;
 import warren.wireguard.X25519;
 
 /// Implements `warren device`. Thread-safe. Changes are serialized, so that a check still holds
@@ -135,16 +135,15 @@ record DeviceApiHandler(
                     "a container, node or device on this network is already named " + name,
                     "choose another name");
         }
-        boolean reserved =
-                List.of(config.tunnelPort(), RelayOptions.PORT, VxlanDevice.PORT).contains(port());
-        if (reserved
-                || (map.get().local().devices().isEmpty()
-                        && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS))) {
-            throw Refusal.of(
-                    "UDP " + port() + " is in use",
-                    "free it, or set `device-port` in "
-                            + AgentConfig.FILE
-                            + " and restart the agent");
+        String inUse = "UDP " + port() + " is in use by ";
+        String remedy = "set `device-port` in " + AgentConfig.FILE + " and restart the agent";
+        String setting = new PortTable(config).otherUserOfDevicePort();
+        if (setting != null) {
+            throw Refusal.of(inUse + "Warren's own " + setting, remedy);
+        }
+        if (map.get().local().devices().isEmpty()
+                && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
+            throw Refusal.of(inUse + PortHolder.UDP.name(port()), "free it, or " + remedy);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.kernel.PortHolder;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireguardKeys;
@@ -138,7 +139,8 @@ final class RelayRegistrar {
     private void fail(IOException e) {
         Finding found =
                 ProblemCode.RELAY_FAILED.of(
-                        "this node cannot relay for nodes behind NAT: " + e.getMessage(),
+                        "this node cannot relay for nodes behind NAT: "
+                                + PortHolder.UDP.explain(e, RelayOptions.PORT),
                         "free UDP "
                                 + RelayOptions.PORT
                                 + ", or set `relay = off` in its configuration");

@@ -15,6 +15,7 @@ import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Kernel;
+import warren.agent.kernel.PortHolder;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.kernel.VxlanPeer;
@@ -161,7 +162,11 @@ public final class VxlanStep {
             return null;
         } catch (NetlinkException e) {
             return e.errno() == Errno.EADDRINUSE
-                    ? unused("another program uses UDP port " + VxlanDevice.PORT, "stop it")
+                    ? unused(
+                            PortHolder.UDP.name(VxlanDevice.PORT)
+                                    + " uses UDP port "
+                                    + VxlanDevice.PORT,
+                            "stop it")
                     : unused(
                             "cannot create a VXLAN interface: " + Errno.describe(e.errno()),
                             NEEDS_KERNEL);

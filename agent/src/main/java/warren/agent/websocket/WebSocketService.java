@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.host.Host;
+import warren.agent.kernel.PortHolder;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.peer.WebSockets;
@@ -28,8 +29,10 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.probe.Probe;
 import warren.control.Finding;
+import warren.net.Endpoint;
 import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
+import warren.websocket.Loopback;
 import warren.websocket.ProbePorts;
 import warren.websocket.ProxySettings;
 import warren.websocket.Settings;
@@ -177,9 +180,15 @@ public final class WebSocketService implements WebSockets {
     }
 
     private void fail(IOException e) {
+        Endpoint listener = config.services().webSocket();
+        String reason =
+                listener != null
+                                && String.valueOf(e.getMessage()).contains("TCP " + listener.port())
+                        ? PortHolder.TCP.explain(e, listener.port())
+                        : PortHolder.UDP.explain(e, Loopback.PORT);
         Finding found =
                 ProblemCode.WEBSOCKET_FAILED.of(
-                        "this node cannot carry traffic over WebSocket: " + e.getMessage(),
+                        "this node cannot carry traffic over WebSocket: " + reason,
                         config.services().webSocket() == null
                                 ? "the agent retries automatically"
                                 : "if another program uses the port, stop it, or change `websocket` in "

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -332,7 +333,16 @@ class DevicesTest {
         assertTrue(
                 assertThrows(RefusedException.class, () -> api().add(named("laptop")))
                         .getMessage()
-                        .contains("UDP 51823 is in use"));
+                        .contains("UDP 51823 is in use by Warren's own `port`"));
+    }
+
+    @Test
+    void thePortIsReservedBeforeTheFirstDevice() throws IOException {
+        assertTrue(gateway.host().reservedPorts().contains(51823));
+        gateway.configure("device-port = 51900\n");
+        assertTrue(gateway.host().reservedPorts().contains(51900));
+        var _ = gateway.daemon().leave(new LeaveRequest(true));
+        assertEquals(Set.of(), gateway.host().reservedPorts());
     }
 
     @Test
