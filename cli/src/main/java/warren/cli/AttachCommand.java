@@ -7,6 +7,7 @@ import java.util.Objects;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ProtectedAttachRequest;
+import warren.control.text.RuleText;
 
 /// `warren attach`: gives a container an interface on the overlay network.
 final class AttachCommand {
@@ -51,6 +52,10 @@ final class AttachCommand {
                         ? console.client().attach(request)
                         : console.client()
                                 .attachProtected(new ProtectedAttachRequest(request, allow));
+        String warning = allow == null ? null : RuleText.wildcardWarning(allow);
+        if (warning != null) {
+            console.warn(warning);
+        }
         if (arguments.has(Option.JSON)) {
             console.out().println(attachment.jsonText());
             return Exit.DONE;

@@ -36,8 +36,8 @@ final class InviteCommand {
         }
         switch (action) {
             case null -> create(arguments, console);
-            case "list" -> list(arguments, console);
-            case "revoke" -> revoke(arguments, console);
+            case "list", "ls" -> list(arguments, console);
+            case "revoke", "rm" -> revoke(arguments, console);
             default -> throw new UsageException("expected list or revoke");
         }
         return Exit.DONE;

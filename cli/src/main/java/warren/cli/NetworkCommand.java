@@ -27,7 +27,12 @@ final class NetworkCommand {
 
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
-        String action = arguments.operand(0);
+        String action =
+                switch (arguments.operand(0)) {
+                    case "ls" -> "list";
+                    case "rm" -> "remove";
+                    default -> arguments.operand(0);
+                };
         if (!action.equals("create") && (arguments.has(SUBNET) || arguments.has(INTERNAL))) {
             throw new UsageException("only create takes --subnet and --internal");
         }

@@ -71,6 +71,8 @@ final class InviteCommandTest {
                 "ID  STATE  USED  EXPIRES\nab  open   1/3   " + EXPIRES + "\n",
                 run(Exit.DONE, "invite list"));
         assertEquals("[" + entry + "]\n", run(Exit.DONE, "invite list --json"));
+        assertEquals("[" + entry + "]\n", run(Exit.DONE, "invite ls --json"));
+        assertEquals("", run(Exit.DONE, "invite rm ab"));
         assertEquals("", run(Exit.DONE, "invite revoke ab"));
         assertTrue(err.toString(UTF_8).contains("keep their access: cd"));
     }
@@ -81,6 +83,7 @@ final class InviteCommandTest {
                 "invite --ttl 0s",
                 "invite --ttl 366d",
                 "invite --ttl 5",
+                "invite --ttl 1M",
                 "invite --uses 0",
                 "invite other",
                 "invite list ab",

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.ControlClient;
 
@@ -36,6 +37,16 @@ final class NetworkCommandTest {
                 "NAME  SUBNET           INTERNAL\nback  10.100.200.0/24  yes\n",
                 out.toString(UTF_8));
         assertTrue(err.toString(UTF_8).endsWith("after an upgrade: old\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"list, ls", "remove x, rm x"})
+    void aShortActionSendsTheSameRequest(String full, String abbreviated) throws IOException {
+        try (FakeAgent agent = new FakeAgent(directory.resolve("agent.sock"))) {
+            assertEquals(network(full), network(abbreviated));
+            assertEquals(2, agent.requests().size());
+            assertEquals(agent.requests().getFirst(), agent.requests().getLast());
+        }
     }
 
     @ParameterizedTest

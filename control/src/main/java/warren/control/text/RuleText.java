@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control.text;
+
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds words in an access rule that may not mean what the user intended.
+public final class RuleText {
+    private static final Set<String> LIKE_A_WILDCARD = Set.of("all", "any", "anyone", "everyone");
+
+    private RuleText() {}
+
+    /// A warning about the first entry such as `all` or `any:80`; null if there is none. These
+    /// are valid container names, so reading them as `*` could open a container by mistake.
+    public static @Nullable String wildcardWarning(String rule) {
+        for (String entry : UserText.value(rule).toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
+            String name = entry.split("[:/]", 2)[0];
+            if (LIKE_A_WILDCARD.contains(name)) {
+                return "`"
+                        + name
+                        + "` in an access rule matches only a container or device of that name, whereas `*` matches anyone";
+            }
+        }
+        return null;
+    }
+}
