@@ -157,7 +157,7 @@ public final class ServiceSettings {
             case TRANSPORT -> parseTransport(word);
             case WEBSOCKET -> word.equals(OFF) ? OFF : parseListener(word);
             case WEBSOCKET_CERTIFICATE, WEBSOCKET_KEY -> parseFile(value);
-            case WEBSOCKET_URL -> WebSocketUrl.parse(value);
+            case WEBSOCKET_URL -> parseUrl(value);
             default -> throw new IllegalArgumentException(SettingNames.describeUnknown(key));
         };
     }
@@ -215,6 +215,14 @@ public final class ServiceSettings {
                     "expected a TCP port such as 443, an address such as 127.0.0.1:8080, or off",
                     e);
         }
+    }
+
+    /// Without a scheme, the host needs a dot or a port, so that a word such as `off` is refused.
+    private static WebSocketUrl parseUrl(String value) {
+        String authority = value.split("[/#]", 2)[0];
+        boolean bare =
+                !value.contains("://") && (authority.contains(".") || authority.contains(":"));
+        return WebSocketUrl.parse(bare ? "wss://" + value : value);
     }
 
     private static Path parseFile(String value) {

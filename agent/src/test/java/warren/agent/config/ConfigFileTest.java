@@ -186,4 +186,27 @@ final class ConfigFileTest {
         assertEquals(services("websocket = 443"), services("websocket = 443/tcp"));
         assertEquals(services("websocket = 127.0.0.1:80"), services("websocket = localhost:80"));
     }
+
+    @Test
+    void aWebSocketUrlNeedsNoScheme() throws IOException {
+        for (String url : List.of("example.com", "example.com/Path", "gw:8443", "[2001:db8::1]")) {
+            assertEquals(
+                    services("websocket-url = wss://" + url), services("websocket-url = " + url));
+        }
+        for (String url :
+                List.of(
+                        "off",
+                        "443",
+                        "/a.b",
+                        "ws://a.example",
+                        "wss:/a.example",
+                        "wss//a.example")) {
+            assertRefused("websocket-url = " + url, "expected wss://");
+        }
+    }
+
+    @Test
+    void aCapitalMMeansMinutesInSettings() throws IOException {
+        assertEquals(services("key-rotation = 90m"), services("key-rotation = 90M"));
+    }
 }

@@ -21,6 +21,7 @@ class ProxyPasswordTest {
                 "porxy = u:hunter2@h",
                 "HTTPS_PROXY=http://u:a@hunter2@h",
                 "http://u:hunter2@h",
+                "websocket-url = u:hunter2@h",
                 "websocket-url = wss://u:hunter2@h"
             })
     void anErrorOmitsIt(String line) {
