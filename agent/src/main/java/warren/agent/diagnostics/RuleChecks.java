@@ -27,6 +27,7 @@ import warren.control.Explanation;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.Step;
+import warren.control.text.RuleText;
 import warren.net.IpAddress;
 
 /// Asks a container's node whether its access rule admits a connection. Thread-safe; blocks for up
@@ -147,9 +148,13 @@ record RuleChecks(
                         .map(AccessRule.Entry::name)
                         .distinct()
                         .toList();
+        String warning = RuleText.wildcardWarning(String.join(",", absent));
         return absent.isEmpty()
                 ? ""
-                : " (nothing on its network is named " + NameList.of(absent, NAMES_SHOWN) + ")";
+                : " (nothing on its network is named "
+                        + NameList.of(absent, NAMES_SHOWN)
+                        + (warning == null ? "" : ", and " + warning)
+                        + ")";
     }
 
     /// The whole result for a connection that a rule refuses.

@@ -278,6 +278,14 @@ class AccessRulesTest {
     }
 
     @Test
+    void anyIsANameAndWhySaysSo() throws IOException {
+        MemoryContainer cache = MemoryContainer.start(b, "cache", null, "any");
+        pass(10);
+        assertFalse(web.reaches(cache));
+        assertContains("`*` matches anyone", why(a, "web", "cache:80").verdict());
+    }
+
+    @Test
     void whySaysWhatToChange() throws IOException {
         assertContains(
                 "(nothing on its network is named laptop); to admit it, recreate db on b",
