@@ -14,7 +14,6 @@ import java.security.SecureRandom;
 import java.util.Set;
 import warren.linux.EventFd;
 import warren.linux.udp.UdpPort;
-import warren.tunnel.ServiceProcess;
 
 /// A relay from its start until its file `members` is removed.
 public final class Relay {
@@ -22,16 +21,16 @@ public final class Relay {
 
     private Relay() {}
 
-    /// Whether a relay runs with this directory: it holds a lock on its table.
-    public static boolean isRunning(Path directory) throws IOException {
-        return ServiceProcess.isLocked(directory.resolve("indices"));
+    /// The file with the session table, which a running relay has locked.
+    public static Path table(Path directory) {
+        return directory.resolve("indices");
     }
 
     /// Forwards in the calling thread, which must be a platform thread.
     ///
     /// @param ready runs once the relay listens
     public static void run(RelayOptions options, Runnable ready) throws IOException {
-        Path table = options.directory().resolve("indices");
+        Path table = table(options.directory());
         try (Arena arena = Arena.ofConfined();
                 EventFd changed = EventFd.open();
                 UdpPort port = UdpPort.open(options.port())) {
