@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.node.HostPort;
 import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.MatrixRequest;
@@ -18,6 +19,7 @@ import warren.control.MatrixRow;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.net.Endpoint;
+import warren.net.IpAddress;
 import warren.websocket.Loopback;
 
 /// Warns when a command affects nodes that depend on an entry point. A warning never fails the
@@ -25,6 +27,8 @@ import warren.websocket.Loopback;
 final class EntryPointWarnings {
     /// The path between an entry point and its client, as either end reports it.
     private static final String WEBSOCKET = "websocket";
+
+    private static final Pattern LOOPBACK = Pattern.compile("(127[.0-9]+):" + Loopback.PORT);
 
     private EntryPointWarnings() {}
 
@@ -93,11 +97,13 @@ final class EntryPointWarnings {
 
     private static Loopback.@Nullable Role role(PeerStatus peer) {
         String endpoint = peer.endpoint();
-        if (endpoint == null || !peer.path().equals(WEBSOCKET) || !endpoint.startsWith("127.")) {
+        if (endpoint == null || !peer.path().equals(WEBSOCKET)) {
             return null;
         }
-        HostPort at = HostPort.parse(endpoint, Loopback.PORT);
-        return Loopback.role(Endpoint.of(at.address(), at.port()));
+        Matcher local = LOOPBACK.matcher(endpoint);
+        return local.matches()
+                ? Loopback.role(Endpoint.of(IpAddress.parse(local.group(1)), Loopback.PORT))
+                : null;
     }
 
     /// The IDs of those `nodes` that have a working WebSocket connection to any of the `targets`.

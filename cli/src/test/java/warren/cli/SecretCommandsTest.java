@@ -124,7 +124,8 @@ final class SecretCommandsTest {
         assertTrue(agent.requests().isEmpty());
         assertEquals(0, warren("evict", "bad", "--yes"));
         assertTrue(text(out).startsWith("evicted bad (bb)\nnot yet notified: far;"), text(out));
-        assertTrue(agent.requests().toString().contains("{\"node\":\"bad\"}"));
+        assertTrue(agent.requests().get(0).startsWith("GET /v1/peers"));
+        assertTrue(agent.requests().get(1).contains("{\"node\":\"bad\"}"));
     }
 
     @Test
