@@ -98,7 +98,7 @@ record JoinSeeds(List<JoinAddress> addresses) {
     String hint(String kind, List<? extends Throwable> failures) {
         for (JoinAddress each : addresses) {
             if (each instanceof JoinAddress.WebSocket) {
-                return natHint(kind) + EntryDialing.remedy(failures);
+                return natHint(kind) + EntryDialing.joinRemedy(failures);
             }
         }
         return natHint(kind)

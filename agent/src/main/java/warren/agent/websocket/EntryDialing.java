@@ -48,6 +48,15 @@ public final class EntryDialing {
         return remedies.isEmpty() ? RUN_DOCTOR : String.join("; ", remedies);
     }
 
+    /// The remedy for a failed join. A network that requires a proxy may reject direct connections,
+    /// and
+    /// a host that has never connected may lack the setting.
+    public static String joinRemedy(List<? extends Throwable> failures) {
+        String remedy = remedy(failures);
+        boolean refused = kinds(failures).anyMatch(Kind.REFUSED::equals);
+        return refused && !remedy.contains(SET_PROXY) ? remedy + SET_PROXY : remedy;
+    }
+
     private static Stream<Kind> kinds(List<? extends Throwable> failures) {
         return failures.stream()
                 .filter(DialException.class::isInstance)

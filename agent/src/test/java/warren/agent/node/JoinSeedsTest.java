@@ -12,6 +12,8 @@ import warren.agent.member.JoinAddress;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException;
+import warren.websocket.DialException.Kind;
 import warren.websocket.ProxySettings;
 
 class JoinSeedsTest {
@@ -47,9 +49,21 @@ class JoinSeedsTest {
                 JoinSeeds.of(null, LISTED, null, ProxySettings.NONE)
                         .hint("token", List.of())
                         .contains("`websocket = 443`"));
-        assertTrue(
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_RESPONSE, true",
+        "UNKNOWN_HOST, true",
+        "REFUSED, true",
+        "NOT_FOUND, false",
+        "CERTIFICATE, false"
+    })
+    void theHintSuggestsAProxyOnlyIfNoServerAnswered(Kind kind, boolean suggested)
+            throws RefusedException {
+        String hint =
                 JoinSeeds.of(null, LISTED, URL, ProxySettings.NONE)
-                        .hint("invitation", List.of())
-                        .contains("`proxy`"));
+                        .hint("invitation", List.of(new DialException(kind, "failed")));
+        assertEquals(suggested, hint.contains("`proxy`"), hint);
     }
 }
