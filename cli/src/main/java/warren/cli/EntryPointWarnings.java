@@ -2,11 +2,13 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,6 +18,7 @@ import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
+import warren.control.MatrixRow.Cell;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.net.Endpoint;
@@ -69,11 +72,14 @@ final class EntryPointWarnings {
                 return;
             }
             Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
-            peers.forEach(it -> names.put(it.id(), it.name()));
+            peers.stream()
+                    .filter(it -> !it.state().equals("left"))
+                    .forEach(it -> names.put(it.id(), it.name()));
             String removed = evicted == null ? self.id() : matches.getFirst().id();
-            String name = names.remove(removed);
-            Set<String> clients = connected(agent, names.keySet(), Set.of(removed));
-            clients.removeAll(connected(agent, clients, names.keySet()));
+            String name = evicted == null ? self.name() : matches.getFirst().name();
+            names.remove(removed);
+            Set<String> clients = connected(agent, names.keySet(), Set.of(removed), _ -> true);
+            clients.removeAll(connected(agent, clients, names.keySet(), it -> !it.down()));
             if (!clients.isEmpty()) {
                 String cutOff =
                         clients.stream().map(names::get).sorted().collect(Collectors.joining(", "));
@@ -106,21 +112,36 @@ final class EntryPointWarnings {
                 : null;
     }
 
-    /// The IDs of those `nodes` that have a working WebSocket connection to any of the `targets`.
+    /// The IDs of those `nodes` that have a WebSocket path to any of the `targets`. Both ends are
+    /// asked, because a busy node may not respond in time.
     private static Set<String> connected(
-            ControlClient agent, Set<String> nodes, Set<String> targets) throws IOException {
+            ControlClient agent, Set<String> nodes, Set<String> targets, Predicate<Cell> counts)
+            throws IOException {
+        Predicate<Cell> wanted = counts.and(it -> it.path().equals(WEBSOCKET));
         Set<String> found = new TreeSet<>();
-        for (List<String> rows : pages(nodes)) {
-            for (List<String> columns : pages(targets)) {
-                for (MatrixRow row : agent.matrix(new MatrixRequest(rows, columns))) {
-                    if (row.cells().stream()
-                            .anyMatch(it -> it.path().equals(WEBSOCKET) && !it.down())) {
-                        found.add(row.id());
-                    }
-                }
+        for (MatrixRow row : matrix(agent, nodes, targets)) {
+            if (row.cells().stream().anyMatch(wanted.and(it -> targets.contains(it.id())))) {
+                found.add(row.id());
             }
         }
+        for (MatrixRow row : matrix(agent, targets, nodes)) {
+            if (targets.contains(row.id())) {
+                row.cells().stream().filter(wanted).map(Cell::id).forEach(found::add);
+            }
+        }
+        found.retainAll(nodes);
         return found;
+    }
+
+    private static List<MatrixRow> matrix(ControlClient agent, Set<String> from, Set<String> to)
+            throws IOException {
+        List<MatrixRow> all = new ArrayList<>();
+        for (List<String> rows : pages(from)) {
+            for (List<String> columns : pages(to)) {
+                all.addAll(agent.matrix(new MatrixRequest(rows, columns)));
+            }
+        }
+        return all;
     }
 
     private static List<List<String>> pages(Set<String> ids) {

@@ -20,6 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.ControlClient;
 import warren.control.LaggingNode;
+import warren.control.MatrixRow;
+import warren.control.NodeStatus;
+import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 
 final class SecretCommandsTest {
@@ -113,6 +116,69 @@ final class SecretCommandsTest {
                 new SecretStatus(1, 1, 1, List.of(), List.of(), schedule).jsonText());
         assertEquals(0, warren("secret", "status"));
         assertTrue(text(out).endsWith("rotation  " + expected + "\n"), text(out));
+    }
+
+    /// This node, `client`, evicts its entry point. Only the `reporter` reports the path between
+    /// them.
+    @ParameterizedTest
+    @CsvSource({
+        "client, entry, false, direct, false, true",
+        "client, entry, true, direct, false, true",
+        "entry, client, false, direct, false, true",
+        "entry, client, false, websocket, true, true",
+        "entry, client, false, websocket, false, false"
+    })
+    void anEvictionWarnsOfClientsWithoutAnotherEntryPoint(
+            String reporter,
+            String other,
+            boolean down,
+            String sparePath,
+            boolean spareDown,
+            boolean warns) {
+        var self =
+                new NodeStatus(
+                        "client", "client", "", "", "", List.of(), List.of(), null, List.of());
+        agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"node\":" + self.jsonText() + "}");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(peer("entry", "websocket"), peer("spare", sparePath)).toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(
+                                row(reporter, other, "websocket", down),
+                                row("spare", "client", sparePath, spareDown))
+                        .toString());
+        agent.answer("/v1/evict", 200, "{\"name\":\"entry\",\"id\":\"entry\"}");
+        agent.answer("/v1/secret", 200, DONE);
+        assertEquals(0, warren("evict", "entry", "--yes"));
+        assertEquals(warns, text(err).contains("no other entry point: client;"), text(err));
+    }
+
+    private static String peer(String name, String path) {
+        return new PeerStatus(
+                        name,
+                        name,
+                        "",
+                        "",
+                        "alive",
+                        path,
+                        "127.64.0.1:293",
+                        null,
+                        0,
+                        0,
+                        1280,
+                        List.of(),
+                        null,
+                        List.of(),
+                        List.of())
+                .jsonText();
+    }
+
+    private static String row(String from, String to, String path, boolean down) {
+        return new MatrixRow(from, List.of(new MatrixRow.Cell(to, path, down, null)), List.of())
+                .jsonText();
     }
 
     @Test
