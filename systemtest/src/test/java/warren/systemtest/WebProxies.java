@@ -94,7 +94,8 @@ public final class WebProxies {
                 "/run/proxy/squid.conf");
     }
 
-    /// On port 443 of `address`, with the configuration of `docs/networking.md`.
+    /// On port 443 of `address`, with the configuration of `docs/networking.md`. The path
+    /// `/no-upgrade` lacks the headers that WebSocket needs.
     static void nginx(Machine machine, String address) throws IOException {
         String root = Fixtures.path("debian-root", "trixie", "nginx-light");
         certificate(machine, Fixtures.path("debian-root", "trixie", "squid-openssl"), address);
@@ -118,6 +119,7 @@ public final class WebProxies {
                     listen 443 ssl;
                     ssl_certificate /run/proxy/cert.pem;
                     ssl_certificate_key /run/proxy/key.pem;
+                    location /no-upgrade { proxy_pass http://127.0.0.1:8080; }
                     %s
                   }
                 }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.control.Explanation;
+import warren.control.WhyRequest;
 import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.Office;
@@ -77,6 +79,8 @@ final class WebSocketProxyTest {
         blocked.configure("proxy = http://alice:s3cret-expired@" + PROXY);
         blocked.startAgent();
         blocked.awaitProblem("the proxy " + PROXY + ": rejected the user name and password");
+        Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, "entry")));
+        assertTrue(why.verdict().contains("rejected the user name and password"), why::toString);
     }
 
     @Test
@@ -103,5 +107,17 @@ final class WebSocketProxyTest {
         WebProxies.trust(blocked.machine(), entry.machine());
         blocked.startAgent();
         assertJoins();
+
+        WebProxies.trust(entry.machine(), entry.machine());
+        String healthy = entry.warren("doctor").orFail().out();
+        assertTrue(healthy.contains("can connect to wss://10.9.0.1/warren"), healthy);
+
+        entry.stopAgent("TERM");
+        entry.configure("websocket = 127.0.0.1:8080", "websocket-url = wss://10.9.0.1/no-upgrade");
+        entry.startAgent();
+        entry.awaitHealthy();
+        Command.Result doctor = entry.warren("doctor");
+        assertEquals(1, doctor.exit(), doctor::toString);
+        assertTrue(doctor.out().contains("Upgrade and Connection headers"), doctor::toString);
     }
 }

@@ -232,9 +232,9 @@ final class WebSocketTest {
     @ParameterizedTest
     @Tag("long")
     @Order(8)
-    @CsvSource({"websocket, websocket", "relay, relay", "wireguard, tunnel"})
+    @CsvSource({"Main websocket, websocket", "Main relay, relay", "WireguardMain, tunnel"})
     void aFrozenProcessIsNamedAndReplaced(String command, String role) {
-        String pid = entry.machine().sh("pgrep -f '[M]ain " + command + "'").strip();
+        String pid = entry.machine().run("pgrep", "-f", command).orFail().out().strip();
         entry.machine().sh("kill -STOP " + pid);
         entry.awaitProblem("the " + role + " process (PID " + pid + ") was stopped");
         blocked.awaitPing("c", "10.100.0.2");
