@@ -244,13 +244,10 @@ final class WebSocketTest {
     @Test
     @Order(9)
     void removingTheOnlyEntryPointNamesItsClients() {
-        Paths.await(member, "blocked", "relayed by entry");
         String warning =
                 "removing entry cuts off the nodes that have no other entry point: blocked";
         String refused = entry.warren("leave").err(); // it still has a container
         assertTrue(refused.contains(warning), refused);
-        String evicted = member.warren("evict", "entry", "--yes", "--timeout", "0").orFail().err();
-        assertTrue(evicted.contains(warning), evicted);
     }
 
     @Test
@@ -259,5 +256,16 @@ final class WebSocketTest {
         assertTrue(runsProcess(blocked));
         blocked.warren("leave", "--force").orFail();
         Await.until("the process exits", () -> !runsProcess(blocked));
+    }
+
+    @Test
+    @Tag("long")
+    @Order(11)
+    void evictingTheOnlyEntryPointNamesItsClients() {
+        member.awaitPing("c", "10.100.0.6");
+        Paths.await(member, "second", "relayed by entry");
+        member.awaitAlivePeers(2);
+        String evicted = member.warren("evict", "entry", "--yes", "--timeout", "0").orFail().err();
+        assertTrue(evicted.contains("have no other entry point: second;"), evicted);
     }
 }
