@@ -20,7 +20,7 @@ public final class RelayProcess {
 
     private static boolean isFree(RelayOptions options) {
         try (UdpPort _ = UdpPort.open(options.port())) {
-            return !ServiceProcess.isLocked(Relay.table(options.directory()));
+            return !Relay.isRunning(options.directory());
         } catch (IOException _) {
             return false;
         }

@@ -21,16 +21,22 @@ public final class Relay {
 
     private Relay() {}
 
-    /// The file with the session table, which a running relay has locked.
-    public static Path table(Path directory) {
-        return directory.resolve("indices");
+    /// Whether a relay runs with this directory: it holds a lock on its table.
+    public static boolean isRunning(Path directory) throws IOException {
+        Path table = directory.resolve("indices");
+        if (!Files.exists(table)) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(table, StandardOpenOption.WRITE)) {
+            return channel.tryLock() == null;
+        }
     }
 
     /// Forwards in the calling thread, which must be a platform thread.
     ///
     /// @param ready runs once the relay listens
     public static void run(RelayOptions options, Runnable ready) throws IOException {
-        Path table = table(options.directory());
+        Path table = options.directory().resolve("indices");
         try (Arena arena = Arena.ofConfined();
                 EventFd changed = EventFd.open();
                 UdpPort port = UdpPort.open(options.port())) {
