@@ -80,9 +80,11 @@ import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.probe.Probe;
 import warren.control.Finding;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
+import warren.websocket.ProbePorts;
 
 /// Creates the components of a running node and connects them. Each is given what it uses; only
 /// [JoinedNode], which starts and stops them, and the [Daemon] see this object.
@@ -171,7 +173,7 @@ final class NodeComponents {
         rejoiner = new Rejoiner(host, node, gossip, this::welcome);
         webSockets =
                 new WebSocketService(
-                        host, config, files.directory(), gossip, rejoiner, this::ports);
+                        host, config, files.directory(), gossip, rejoiner, this::probePorts);
         socket = new AgentSocket(host, NodeAddress.of(cluster.id(), self));
         Path relay = config.runDirectory().resolve("relay");
         paths =
@@ -423,6 +425,11 @@ final class NodeComponents {
     void kernelChanged(NetworkEvent event) {
         routes.kernelChanged();
         reconciler.kernelChanged(event);
+    }
+
+    private ProbePorts probePorts() {
+        NftRuleset.Ports open = ports();
+        return new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
     }
 
     private NftRuleset.Ports ports() {

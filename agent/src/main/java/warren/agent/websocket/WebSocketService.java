@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
-import warren.agent.firewall.NftRuleset;
 import warren.agent.host.Host;
 import warren.agent.kernel.PortHolder;
 import warren.agent.member.GossipLoop;
@@ -27,7 +26,6 @@ import warren.agent.store.StateDirectory;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.probe.Probe;
 import warren.control.Finding;
 import warren.net.Endpoint;
 import warren.net.WebSocketUrl;
@@ -57,7 +55,7 @@ public final class WebSocketService implements WebSockets {
     private final OwnEntryPoint own;
     private final EntryUrls urls;
     private final EntryTester tester;
-    private final Supplier<NftRuleset.Ports> ports;
+    private final Supplier<ProbePorts> ports;
 
     /// What the file holds; null if there is none.
     private @Nullable Settings saved;
@@ -72,7 +70,7 @@ public final class WebSocketService implements WebSockets {
             StateDirectory state,
             GossipLoop gossip,
             Rejoiner rejoiner,
-            Supplier<NftRuleset.Ports> ports)
+            Supplier<ProbePorts> ports)
             throws IOException {
         this.host = host;
         this.config = config;
@@ -157,8 +155,7 @@ public final class WebSocketService implements WebSockets {
                 saved != null
                         ? saved.secret()
                         : new UUID(host.random().nextLong(), host.random().nextLong());
-        NftRuleset.Ports open = ports.get();
-        var probes = new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
+        ProbePorts probes = ports.get();
         Settings next =
                 new Settings(
                         config.tunnelPort(),
