@@ -75,7 +75,7 @@ final class ArchitectureTest {
             agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names access
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
-            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer names access
+            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer websocket names access
             agent.metrics may use problem api host kernel firewall container device tunnel member map peer names diagnostics""";
 
     /// Modules whose packages are all listed above.
