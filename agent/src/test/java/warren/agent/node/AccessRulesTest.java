@@ -220,10 +220,12 @@ class AccessRulesTest {
     }
 
     /// Here b's map already gives the address to c, but its tunnel still accepts it from a.
+    /// Node c can take the address because a's agent stops before it publishes the guest's name.
     @Test
     void aGrantIsIgnoredWhileTheTunnelAcceptsItsAddressFromAnotherNode() throws IOException {
         Agent c = agents.join("c", a);
-        MemoryContainer guest = MemoryContainer.start(a, "guest", null, null);
+        MemoryContainer guest = MemoryContainer.startUnnamed(a, "guest", null, null);
+        MemoryContainer open = MemoryContainer.start(b, "open", null, null);
         pass(10);
         a.kill();
         Set<Boolean> reached = new HashSet<>();
@@ -232,6 +234,7 @@ class AccessRulesTest {
 
         MemoryContainer moved = MemoryContainer.start(c, "web", guest.address(), null);
         pass(10);
+        assertTrue(guest.reaches(open), "b's tunnel still accepts the address from a");
         b.host().tunnel().refuse(null);
         pass(40);
 
