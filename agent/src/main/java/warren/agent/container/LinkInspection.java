@@ -50,8 +50,7 @@ final class LinkInspection {
     }
 
     /// An on-link route does not count: see [LocalSubnet]. A multipath route does, because its
-    /// links
-    /// are not listed.
+    /// links are not listed.
     private static boolean leadsTo(IpPrefix network, Route route, Link link) {
         return route.type() == Route.Type.UNICAST
                 && route.destination().overlaps(network)

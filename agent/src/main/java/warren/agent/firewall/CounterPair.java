@@ -53,8 +53,8 @@ enum CounterPair {
         if (!devices.all().isEmpty()) {
             DEVICES_IN.addInput(script, "udp dport " + devices.port());
         }
-        if (devices
-                .usesDnsFallback()) { // here, because a shortcut skips later rules for high ports
+        // Counted here, because a shortcut skips later rules for high ports.
+        if (devices.usesDnsFallback()) {
             DEVICE_DNS.addInput(script, DeviceRules.dnsQueries(devices));
         }
         if (!senders.isEmpty()) {
