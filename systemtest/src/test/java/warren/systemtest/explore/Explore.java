@@ -110,7 +110,7 @@ public final class Explore {
                                         .formatted(
                                                 name.replace(' ', '-'), System.currentTimeMillis()))
                         .normalize();
-        List<Runner.Failure> failures = new Runner(options, directory).run(steps);
+        List<Runner.Failure> failures = new Runner(options, name, directory).run(steps);
         (failures.isEmpty() ? passed : failed).incrementAndGet();
         StringBuilder report =
                 new StringBuilder(
@@ -142,7 +142,7 @@ public final class Explore {
                         failure.steps(),
                         REDUCTION_RUNS,
                         steps ->
-                                new Runner(options, null)
+                                new Runner(options, name, null)
                                         .run(steps).stream()
                                                 .anyMatch(
                                                         it ->

@@ -15,13 +15,16 @@ final class Runner {
     record Failure(List<Step> steps, Violation violation) {}
 
     private final Options options;
+    private final String name;
     private final @Nullable Path directory;
     private final StringBuilder journal = new StringBuilder();
     private final List<Failure> failures = new ArrayList<>();
 
+    /// @param name labels the verbose output when several scenarios run at once
     /// @param directory receives the evidence of a failure; null to keep none
-    Runner(Options options, @Nullable Path directory) {
+    Runner(Options options, String name, @Nullable Path directory) {
         this.options = options;
+        this.name = name;
         this.directory = directory;
     }
 
@@ -98,7 +101,7 @@ final class Runner {
         String line = "%tT %s%n".formatted(System.currentTimeMillis(), text);
         journal.append(line);
         if (options.verbose()) {
-            System.out.print(line);
+            System.out.print(options.jobs() > 1 ? name + ": " + line : line);
         }
     }
 }
