@@ -41,7 +41,8 @@ record Blame(World world) {
                 && paths.connects(host, peer.get().name())) {
             return false;
         }
-        return world.faults().stream().anyMatch(fault -> describes(host, finding, fault))
+        return recallsFreeze(host, finding)
+                || world.faults().stream().anyMatch(fault -> describes(host, finding, fault))
                 || switch (finding.code()) {
                     // These name no cause.
                     case "peer-unreachable", "container-unreachable", "device-unreachable" -> true;
@@ -55,6 +56,18 @@ record Blame(World world) {
                                     .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
                     default -> false;
                 };
+    }
+
+    /// Whether a finding is the advisory that stays after the agent has replaced a frozen process.
+    boolean recallsFreeze(String host, Finding finding) {
+        return finding.code().equals("process-frozen")
+                && world.history().stream()
+                        .filter(step -> step.node().equals(host))
+                        .anyMatch(
+                                step ->
+                                        step.injects(FaultKind.FREEZE_TUNNEL)
+                                                || step.injects(FaultKind.FREEZE_RELAY)
+                                                || step.injects(FaultKind.FREEZE_WEBSOCKET));
     }
 
     /// Whether a finding names an active fault, or the node that has it.

@@ -67,11 +67,13 @@ record Connectivity(World world) {
         // Traffic outlives an agent only while nothing else changes.
         return (world.agentRuns(node.name()) || world.recent().size() == 1)
                 && !world.isEvicted(node.name())
-                && !world.has(
-                        node.name(),
-                        FaultKind.POWER_OFF,
-                        FaultKind.FREEZE_TUNNEL,
-                        FaultKind.TAKE_TUNNEL_PORT);
+                && !staysFrozen(node, FaultKind.FREEZE_TUNNEL)
+                && !world.has(node.name(), FaultKind.POWER_OFF, FaultKind.TAKE_TUNNEL_PORT);
+    }
+
+    /// An agent replaces a frozen process, but the agent of an earlier release does not.
+    private boolean staysFrozen(Node node, FaultKind freeze) {
+        return world.isOlder(node.name()) && world.has(node.name(), freeze);
     }
 
     private boolean relays(Node relay, Node one, Node other) {
@@ -80,7 +82,8 @@ record Connectivity(World world) {
                 && relay.isPublic()
                 && works(relay)
                 && !relay.setting("relay").equals("off")
-                && !world.has(relay.name(), FaultKind.FREEZE_RELAY, FaultKind.TAKE_RELAY_PORT)
+                && !staysFrozen(relay, FaultKind.FREEZE_RELAY)
+                && !world.has(relay.name(), FaultKind.TAKE_RELAY_PORT)
                 && reachesRelay(one, relay)
                 && reachesRelay(other, relay);
     }
@@ -104,8 +107,8 @@ record Connectivity(World world) {
         return entry.isEntryPoint()
                 && client.release().hasExtensions()
                 && isOpen(client, entry, Service.HTTPS)
-                && !world.has(client.name(), FaultKind.FREEZE_WEBSOCKET)
-                && !world.has(entry.name(), FaultKind.FREEZE_WEBSOCKET, FaultKind.TAKE_HTTPS_PORT);
+                && !staysFrozen(client, FaultKind.FREEZE_WEBSOCKET)
+                && !world.has(entry.name(), FaultKind.TAKE_HTTPS_PORT);
     }
 
     private boolean isOpen(Node one, Node other, Service service) {

@@ -109,6 +109,15 @@ final class JudgesTest {
     }
 
     @Test
+    void onlyTheNodeWhoseProcessWasFrozenMayReportItsReplacement() {
+        List<Finding> replaced = finding("process-frozen", "the relay process was stopped");
+        String steps = "inject %1$s freeze-relay; repair %1$s freeze-relay; check";
+        assertEquals("", reports(steps.formatted("alder"), replaced, List.of()));
+        assertEquals(
+                "unhealthy/process-frozen", reports(steps.formatted("birch"), replaced, List.of()));
+    }
+
+    @Test
     void withoutAFaultStatusAndDoctorMustPass() {
         assertEquals("", reports("", List.of(), List.of()));
         assertEquals(

@@ -61,6 +61,15 @@ final class ModelTest {
     }
 
     @Test
+    void aFrozenProcessMustBeReplaced() {
+        assertTrue(connects("", "public", "public", "inject birch freeze-tunnel"));
+        assertTrue(connects("", "symmetric", "symmetric", "inject alder freeze-relay"));
+        assertTrue(connects(ENTRY, "proxy", "public", "inject birch freeze-websocket"));
+        assertFalse(
+                connects("", "public release=44c7da73", "public", "inject birch freeze-tunnel"));
+    }
+
+    @Test
     void rulesIsolationAndRevocationForbidTraffic() {
         assertEquals(List.of("ad", "cd"), forbidden("attach alder d allow=b"));
         assertEquals(List.of("ac", "bc", "ca", "cb"), forbidden("evict alder cedar"));

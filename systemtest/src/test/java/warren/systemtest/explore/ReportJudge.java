@@ -50,12 +50,14 @@ final class ReportJudge {
     private void judgeNode(String node) {
         if (world.isFaultless()) {
             List<Finding> findings = reports.status(node);
-            findings.forEach(
-                    it ->
-                            add(
-                                    Violation.Rule.UNHEALTHY,
-                                    it.code(),
-                                    "status on " + node + ": " + it.line()));
+            findings.stream()
+                    .filter(it -> !blame.recallsFreeze(node, it))
+                    .forEach(
+                            it ->
+                                    add(
+                                            Violation.Rule.UNHEALTHY,
+                                            it.code(),
+                                            "status on " + node + ": " + it.line()));
             status.put(node, findings);
             judgeDoctor(node);
         } else if (isJudged(node)) {
