@@ -12,12 +12,14 @@ enum FaultKind {
     DROP_DEVICE_PORT(Group.FILTER, "device-unreachable"),
     DROP_JOIN_PORT(Group.FILTER, "join-port-blocked"),
     DROP_HTTPS(Group.FILTER, "websocket-unreachable"),
-    DROP_WIREGUARD(Group.FILTER, "tunnel-filtered"),
-    DROP_HANDSHAKES(Group.FILTER, "tunnel-filtered"),
-    DROP_LARGE(Group.FILTER, "mtu-black-hole mtu-too-small vxlan-blocked"),
+    DROP_WIREGUARD(Group.FILTER, "tunnel-filtered filter-forces-relay"),
+    DROP_HANDSHAKES(Group.FILTER, "tunnel-filtered filter-forces-relay"),
+    DROP_LARGE(Group.FILTER, "mtu-black-hole mtu-too-small vxlan-blocked filter-forces-relay"),
     DROP_ALL(Group.FILTER, "udp-blocked vxlan-blocked websocket-unreachable"),
     LIGHT_LOSS(Group.FILTER, ""),
-    HEAVY_LOSS(Group.FILTER, "udp-blocked vxlan-blocked tunnel-filtered"),
+    HEAVY_LOSS(
+            Group.FILTER,
+            "packet-loss udp-blocked vxlan-blocked tunnel-filtered filter-forces-relay"),
 
     TAKE_TUNNEL_PORT(Group.PORT, "tunnel-port-in-use udp-blocked peer-agent-down"),
     TAKE_JOIN_PORT(Group.PORT, "join-port-in-use"),
