@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import warren.control.ControlClient;
 import warren.control.PeerStatus;
@@ -54,7 +55,8 @@ final class Check {
         }
     }
 
-    List<Violation> run(Consumer<String> journal) {
+    /// @param known whether the scenario has already failed in the same way
+    List<Violation> run(Consumer<String> journal, Predicate<Violation> known) {
         List<CompletableFuture<Void>> senders = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
@@ -70,7 +72,7 @@ final class Check {
                                         senders.add(
                                                 CompletableFuture.runAsync(
                                                         () -> tryForbidden(flow), threads)));
-                judgeReports();
+                judgeReports(known);
             } finally {
                 finished = true;
             }
@@ -157,12 +159,15 @@ final class Check {
     }
 
     /// Reports may lag behind, so only a round that begins after their deadline can fail.
-    private void judgeReports() {
+    private void judgeReports(Predicate<Violation> known) {
         while (true) {
             boolean due = seconds() >= deadlines.reports();
             List<Timeline.Attempt> traffic =
                     timelines.values().stream().flatMap(it -> it.settled().stream()).toList();
-            List<Violation> found = ReportJudge.judge(world, new AgentReports(testbed), traffic);
+            List<Violation> found =
+                    ReportJudge.judge(world, new AgentReports(testbed), traffic).stream()
+                            .filter(known.negate())
+                            .toList();
             if (found.isEmpty() || due) {
                 // Where traffic fails against the model, a reported problem may well be true.
                 boolean asModelled =

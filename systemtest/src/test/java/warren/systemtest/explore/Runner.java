@@ -58,7 +58,8 @@ final class Runner {
             switch (step.verb()) {
                 case CHECK -> {
                     violations.addAll(
-                            new Check(testbed, world, step, options.slack()).run(this::note));
+                            new Check(testbed, world, step, options.slack())
+                                    .run(this::note, this::isKnown));
                     violations.addAll(leaks.verdict(world));
                 }
                 case INJECT -> injector.inject(world, step);
@@ -82,8 +83,7 @@ final class Runner {
         int known = failures.size();
         for (Violation violation : violations) {
             note("  FAILED " + violation);
-            if (failures.stream()
-                    .noneMatch(it -> it.violation().signature().equals(violation.signature()))) {
+            if (!isKnown(violation)) {
                 failures.add(new Failure(steps, violation));
             }
         }
@@ -95,6 +95,11 @@ final class Runner {
                                             .getSystemLoadAverage()));
             new Evidence(directory.resolve("step-" + steps.size())).collect(testbed, world);
         }
+    }
+
+    private boolean isKnown(Violation violation) {
+        return failures.stream()
+                .anyMatch(it -> it.violation().signature().equals(violation.signature()));
     }
 
     private void note(String text) {
