@@ -7,8 +7,8 @@ record Connectivity(World world) {
     /// An underlay that passes IP packets of this size must carry the tunnel.
     private static final int USEFUL_SIZE = 1280;
 
-    /// A device's fixed MTU and the tunnel's overhead.
-    private static final int DEVICE_SIZE = 1360;
+    /// IPv6's smallest MTU, which is also a device's fixed MTU, plus the tunnel's overhead.
+    private static final int FULL_SIZE = 1360;
 
     private enum Service {
         TUNNEL,
@@ -46,6 +46,19 @@ record Connectivity(World world) {
                                 || webSocket(other, one)
                                 || world.nodes().stream()
                                         .anyMatch(relay -> relays(relay, one, other))));
+    }
+
+    /// Whether a filter at one end drops tunnel packets of IPv6's smallest MTU. IPv4 can use less.
+    boolean isTooSmallForIpv6(Flow flow) {
+        return !flow.from().node().equals(flow.to().node())
+                && world.faults().stream()
+                        .filter(
+                                it ->
+                                        it.injects(FaultKind.DROP_LARGE)
+                                                && flow.nodes().contains(it.node()))
+                        .filter(it -> flow.nodes().contains(it.option("peer", it.node())))
+                        .mapToInt(it -> Integer.parseInt(it.option("above", "0")))
+                        .anyMatch(limit -> limit >= USEFUL_SIZE && limit < FULL_SIZE);
     }
 
     boolean reachesEntryPoint(Node client) {
@@ -134,7 +147,7 @@ record Connectivity(World world) {
             case DROP_LARGE ->
                     service != Service.HTTPS
                             && Integer.parseInt(fault.option("above", "0"))
-                                    < (service == Service.DEVICES ? DEVICE_SIZE : USEFUL_SIZE);
+                                    < (service == Service.DEVICES ? FULL_SIZE : USEFUL_SIZE);
             default -> false;
         };
     }

@@ -9,6 +9,7 @@ record Deadlines(World world, int slack) {
     private static final int CONTAINER_SCAN = 60;
     private static final int SESSION_LIFETIME = 180;
     private static final int STATUS_CACHE = 30;
+    private static final int MTU_SEARCH = 120;
 
     int traffic(Flow flow) {
         int extra = 0;
@@ -23,7 +24,18 @@ record Deadlines(World world, int slack) {
     /// The time until `status`, `why` and `doctor` must describe the present state.
     int reports() {
         int traffic = world.pairs().stream().mapToInt(this::traffic).max().orElse(STANDARD + slack);
+        if (mtuHasGrown()) {
+            return traffic + MTU_SEARCH;
+        }
         return traffic + (world.recently(Step.Verb.NODE) ? 0 : STATUS_CACHE);
+    }
+
+    private boolean mtuHasGrown() {
+        return world.recent().stream()
+                .anyMatch(
+                        step ->
+                                step.verb() == Step.Verb.REPAIR
+                                        && step.fault() == FaultKind.DROP_LARGE);
     }
 
     private boolean missedRotation() {

@@ -118,6 +118,26 @@ final class JudgesTest {
     }
 
     @Test
+    void aPathThatIsTooSmallForIpv6MayBeReportedWhileIpv4Passes() {
+        Reports reports = new Canned(List.of(), finding("mtu-black-hole", "packets are lost"));
+        var passed = List.of(new Timeline.Attempt(FLOW, 0, Timeline.Result.PASSED));
+        assertEquals(
+                List.of(),
+                ReportJudge.judge(
+                        Worlds.lan("inject birch drop-large above=1280"), reports, passed));
+        for (String fault :
+                List.of(
+                        "birch drop-large above=1400",
+                        "cedar drop-large above=1280",
+                        "birch drop-large above=1280 peer=cedar")) {
+            assertEquals(
+                    1,
+                    ReportJudge.judge(Worlds.lan("inject " + fault), reports, passed).size(),
+                    fault);
+        }
+    }
+
+    @Test
     void withoutAFaultStatusAndDoctorMustPass() {
         assertEquals("", reports("", List.of(), List.of()));
         assertEquals(

@@ -70,6 +70,15 @@ final class ModelTest {
     }
 
     @Test
+    void onlyReportsWaitForALargerMtu() {
+        String fault = "inject birch drop-large above=1280";
+        assertEquals(60, new Deadlines(Worlds.lan(fault), 0).reports());
+        World repaired = Worlds.lan(fault + "; repair birch drop-large");
+        assertEquals(150, new Deadlines(repaired, 0).reports());
+        assertEquals(30, new Deadlines(repaired, 0).traffic(Worlds.flow(repaired, "a", "b")));
+    }
+
+    @Test
     void rulesIsolationAndRevocationForbidTraffic() {
         assertEquals(List.of("ad", "cd"), forbidden("attach alder d allow=b"));
         assertEquals(List.of("ac", "bc", "ca", "cb"), forbidden("evict alder cedar"));

@@ -89,7 +89,9 @@ final class ReportJudge {
         if (result == Timeline.Result.PASSED) {
             if (paths.supports(flow) && flow.nodes().stream().allMatch(this::isJudged)) {
                 Explanation why = why(flow);
-                if (!why.good()) {
+                boolean losesIpv6 =
+                        cause(why).equals("mtu-black-hole") && paths.isTooSmallForIpv6(flow);
+                if (!why.good() && !losesIpv6) {
                     add(
                             Violation.Rule.FALSE_BLAME,
                             cause(why),
