@@ -110,6 +110,10 @@ final class Generator {
         for (int i = 0; i < faults; i++) {
             draw(this::fault);
         }
+        // A node whose agent is stopped must catch up with the keys that changed meanwhile.
+        if (!world.nodes().stream().map(Node::name).allMatch(world::agentRuns) && chance(50)) {
+            draw(() -> pick("rotate-secret ", "rotate-secret ", "rotate-key ") + node());
+        }
         int operations = random.nextInt(2) + (faults == 0 ? 1 : 0);
         for (int i = 0; i < operations; i++) {
             draw(this::operation);
