@@ -38,7 +38,7 @@ public final class PathFaults {
 
     static Finding lossy(String peer, String alternative) {
         return ProblemCode.PACKET_LOSS.of(
-                "most packets between this node and " + peer + " are lost",
+                "many packets between this node and " + peer + " are lost",
                 "check the network between the nodes for overload and for limits on UDP"
                         + alternative);
     }

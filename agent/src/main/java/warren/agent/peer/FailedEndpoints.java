@@ -39,7 +39,7 @@ final class FailedEndpoints {
 
     /// @param trial whether another path worked until this one was tried
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
-        failures.values().removeIf(it -> nowNanos - it.failedNanos > MEMORY_NANOS);
+
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
         boolean interruptedTraffic = trial || failure.repaired || failure.count == 0;
         if (interruptedTraffic) {
@@ -79,8 +79,9 @@ final class FailedEndpoints {
                 : failure.retryNanos() - nowNanos <= 0;
     }
 
-    /// Returns true once for each backoff that has ended.
+    /// Forgets old failures, and returns true once for each backoff that has ended.
     boolean takeRetry(long nowNanos) {
+        failures.values().removeIf(it -> nowNanos - it.failedNanos > MEMORY_NANOS);
         for (Failure failure : failures.values()) {
             if (!failure.repaired && !failure.retried && failure.retryNanos() - nowNanos <= 0) {
                 failure.retried = true;

@@ -71,7 +71,7 @@ final class PeerHealth {
             requested |= !alive && path.activity().contact().hadSession();
             health = health.isFailure() ? health : TunnelHealth.PRESUMED;
         }
-        if (onTrial != path.isOnTrial()) {
+        if (onTrial != path.isOnTrial() || path.current() == null) {
             onTrial = path.isOnTrial();
             check = null;
         }

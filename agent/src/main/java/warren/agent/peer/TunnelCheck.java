@@ -79,6 +79,9 @@ final class TunnelCheck {
 
     /// Discards the replies so far, because they say nothing about a new endpoint.
     void endpointChanged() {
+        if (firstValidRound == 0) { // only once, or rotating endpoints would prevent any result
+            lastReplyRound = round;
+        }
         firstValidRound = round;
         best = Reply.NONE;
     }

@@ -98,11 +98,15 @@ final class TunnelChecker {
                 waiting.add(peer);
             }
         }
-        waiting.sort(Comparator.comparingLong(peer -> peer.health().endedNanos() - nowNanos));
+        // After a partition, hundreds of lost members must not delay the checks of live ones.
+        waiting.sort(
+                Comparator.comparing((Peer peer) -> !peer.endpoints().alive())
+                        .thenComparingLong(peer -> peer.health().endedNanos() - nowNanos));
         long pauseNanos = Math.max(PAUSE_NANOS, regular * SHARE_NANOS);
         for (Peer peer : waiting) {
             boolean exempt = peer.path().isOnTrial() || peer.endpoints().entryPoint();
-            if ((exempt || running < MAX_RUNNING)
+            int limit = peer.endpoints().alive() ? MAX_RUNNING : MAX_RUNNING / 2;
+            if ((exempt || running < limit)
                     && takeTurn(peer, exempt ? PAUSE_NANOS : pauseNanos, nowNanos)) {
                 peer.health().start();
                 running++;

@@ -15,7 +15,7 @@ final class VxlanProbe {
 
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// The period until the first reply.
+    /// The period until the first reply or the timeout.
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// Three replies may be lost.
@@ -47,7 +47,7 @@ final class VxlanProbe {
     /// @param send sends a probe and returns its counter
     void run(ToLongFunction<Endpoint> send, long nowNanos) {
         if (dueNanos - nowNanos <= 0) {
-            dueNanos = nowNanos + (isOpen(nowNanos) ? PERIOD_NANOS : FIRST_NANOS);
+            dueNanos = nowNanos + ((answered || isBlocked(nowNanos)) ? PERIOD_NANOS : FIRST_NANOS);
             counter = send.applyAsLong(Endpoint.of(address, VxlanDevice.PORT));
         }
     }
