@@ -78,6 +78,10 @@ record Operator(Testbed testbed) {
 
     /// Reboots a machine without starting its agent.
     void powerCycle(World world, String node) {
+        if (world.isGateway(node)) {
+            // Let devices become idle. A device with unanswered data reconnects by itself.
+            Pause.of(Duration.ofSeconds(15));
+        }
         testbed.site(node).machine().reboot();
         new Filters(testbed).restore(world, node);
     }
