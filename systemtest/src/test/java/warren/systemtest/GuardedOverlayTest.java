@@ -378,12 +378,33 @@ final class GuardedOverlayTest {
     }
 
     private static long echoes(WarrenNode node, String container) {
-        String where = container == null ? "" : "ip netns exec " + container + " ";
+        if (container == null) {
+            return hostEchoes(node);
+        }
+        String where = "ip netns exec " + container + " ";
         return node.machine()
                 .sh(where + "nstat -asz IcmpInEchos Icmp6InEchos | awk '/Echos/ {print $2}'")
                 .lines()
                 .mapToLong(Long::parseLong)
                 .sum();
+    }
+
+    /// Counts behind all filters, and leaves out the agents' own path checks by their identifier.
+    private static long hostEchoes(WarrenNode node) {
+        String script =
+                """
+    nft list table inet echoes >/dev/null 2>&1 || nft 'table inet echoes {
+      chain arrived {
+        type filter hook input priority 2000;
+        icmp type echo-request counter;
+        icmpv6 type echo-request icmpv6 id != 0x5772 counter;
+      };
+    }'
+    nft list table inet echoes | grep -o 'packets [0-9]*' | cut -d' ' -f2
+    """;
+        List<String> counts = node.machine().sh(script).lines().toList();
+        assertEquals(2, counts.size(), counts::toString);
+        return counts.stream().mapToLong(Long::parseLong).sum();
     }
 
     private static String global(WarrenNode node, String options, String link) {
