@@ -206,13 +206,20 @@ record PeerTester(
     private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {
         NodeRecord peer = silentPeer.member().record();
         Contact contact = paths.contact(peer.id());
-        if (contact.hasReceived()
-                && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))
-                && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL))) {
+        boolean receiving =
+                contact.hasReceived()
+                        && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL));
+        if (receiving && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))) {
             facts.add(Fact.STILL_SENDING);
         }
         switch (map.get().tunnelHealth(peer.id())) {
-            case FILTERED -> facts.add(Fact.FILTERED);
+            case FILTERED -> {
+                // While a session delivers packets, the peer's host may be dropping this node's
+                // after decryption.
+                if (!receiving || !contact.hasSession(host.instant())) {
+                    facts.add(Fact.FILTERED);
+                }
+            }
             case SMALL_ONLY -> facts.add(Fact.SMALL_ONLY);
             case LOSSY -> facts.add(Fact.LOSSY);
             case PRESUMED, WITHOUT_AGENT, SILENT -> {}
