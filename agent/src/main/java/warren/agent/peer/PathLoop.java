@@ -245,7 +245,8 @@ public final class PathLoop {
         registrar.update(keys);
     }
 
-    /// Probes a peer's agent at the tunnel's endpoint, without waiting.
+    /// Probes a peer's agent at the tunnel's direct endpoint, or at the one that failed its check,
+    /// without waiting.
     ///
     /// @return tells later whether the reply has arrived; null if no direct path was probed
     public Supplier<@Nullable Boolean> test(NodeId id) {
@@ -254,17 +255,17 @@ public final class PathLoop {
                 () -> {
                     Peer peer = finder.peer(id);
                     ProbeSession session = peer == null ? null : peer.session();
-                    if (peer != null
-                            && session != null
-                            && session.hasEndpoint()
-                            && peer.kind(session.endpoint().withoutSource()).isDirectUdp()) {
+                    if (peer == null || session == null || !session.hasEndpoint()) {
+                        return;
+                    }
+                    Endpoint at =
+                            peer.kind(session.endpoint().withoutSource()).isDirectUdp()
+                                    ? session.endpoint()
+                                    : peer.path().abandoned();
+                    if (at != null) {
                         reply.set(
                                 session.expectReply(
-                                        prober.send(
-                                                peer,
-                                                session.endpoint(),
-                                                ProbeSocket.HOPS,
-                                                Probe.LENGTH)));
+                                        prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH)));
                     }
                 });
         return () -> Optional.ofNullable(reply.get()).map(AtomicBoolean::get).orElse(null);

@@ -609,6 +609,11 @@ final class PeerPath {
         return isOnTrial() || failed.contains(current);
     }
 
+    /// The direct endpoint that was left because it failed its check; null if there is none.
+    @Nullable Endpoint abandoned() {
+        return failed.contains(lastDirect) ? lastDirect : null;
+    }
+
     FailedEndpoints failed() {
         return failed;
     }

@@ -207,9 +207,9 @@ class FilteredPathSimulationTest {
         for (int i = 0; i < peers; i++) {
             node.talkTo(internet.add(SimulatedNat.NONE));
         }
-        pass(60);
+        internet.pass(TimeUnit.SECONDS.toNanos(60));
         long before = node.echoBytes();
-        pass(100);
+        internet.pass(TimeUnit.SECONDS.toNanos(100));
         assertEquals(10, (node.echoBytes() - before) / 1200.0, 1);
     }
 }
