@@ -55,18 +55,20 @@ final class MemberImport {
         }
     }
 
-    /// The entry of a dead node that the other side lists as running with the same record;
-    /// otherwise
+    /// The entry of a failed node that the other side lists as running with the same record, or
     /// null. An exchange outside the tunnel does not show that the node is reachable again.
     private @Nullable MemberEntry wouldRevive(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
         boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
-        return running
-                        && known != null
-                        && known.state == MemberState.DEAD
-                        && known.record.equals(node.record())
+        return running && known != null && hasFailed(known) && known.record.equals(node.record())
                 ? known
                 : null;
+    }
+
+    /// A suspect with incarnation 0 has merely not been heard yet.
+    private static boolean hasFailed(MemberEntry entry) {
+        return entry.state == MemberState.DEAD
+                || (entry.state == MemberState.SUSPECT && entry.incarnation > 0);
     }
 
     private boolean contradictsLocalState(KnownNode node) {
