@@ -169,9 +169,9 @@ public final class Machine implements AutoCloseable {
         sh(
                 """
                 while [ "$(ps -e -o stat= | grep -vc ^Z)" -gt 5 ]; do sleep 0.05; done
-                nft flush ruleset
                 ip -brief link | cut -d ' ' -f 1 | grep -E '^(w|docker|br-|veth)' | cut -d @ -f 1 |
                     while read link; do ip link delete "$link" 2>/dev/null || true; done
+                nft flush ruleset # after the links, or containers could exchange unfiltered packets
                 ip route flush proto 119
                 ip -6 route flush proto 119
                 umount /run/docker/netns/* 2>/dev/null || true
