@@ -403,6 +403,7 @@ final class DeviceTest {
         Explanation doctor = gateway.ask(ControlClient::doctor);
         assertFalse(doctor.good());
         assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
+        assertTrue(doctor.jsonText().contains("in use by perl (PID "), doctor::jsonText);
 
         fallback.signal("KILL");
         Await.until(

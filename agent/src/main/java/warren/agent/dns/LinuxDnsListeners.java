@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.PortHolder;
 import warren.net.IpAddress;
 
 /// The real sockets: in each container, on the containers' gateway and on the host's loopback.
@@ -29,7 +31,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     /// Guarded by `this`.
     private final Map<IpAddress, DnsListener> onHost = new HashMap<>();
 
-    private final Map<IpAddress, String> hostProblems = new ConcurrentHashMap<>();
+    private final Map<IpAddress, Failure> hostProblems = new ConcurrentHashMap<>();
 
     /// Serves devices if another program had port 53. It stays open while there are devices,
     /// because conntrack keeps redirecting their open flows here. Written under `this`.
@@ -57,6 +59,13 @@ public final class LinuxDnsListeners implements DnsListeners {
         deviceProblem = devices && !served ? openFallback() : null;
     }
 
+    /// Searching for the port's holder is slow, so it waits until the failure is reported.
+    private record Failure(IOException cause, IpAddress address, int port) {
+        String explain() {
+            return PortHolder.explainEither(cause, address, port);
+        }
+    }
+
     /// Port 53 is preferred, because operators have opened that port in their firewalls.
     ///
     /// @return why neither port can be used; null on success
@@ -65,7 +74,9 @@ public final class LinuxDnsListeners implements DnsListeners {
             fallback = open(NodeNetwork.GATEWAY_IPV4, HOST_PORT, upstream);
             return null;
         } catch (IOException e) {
-            return hostProblems.get(NodeNetwork.GATEWAY_IPV4) + ", and " + e.getMessage();
+            return Objects.requireNonNull(hostProblems.get(NodeNetwork.GATEWAY_IPV4)).explain()
+                    + ", and "
+                    + new Failure(e, NodeNetwork.GATEWAY_IPV4, HOST_PORT).explain();
         }
     }
 
@@ -89,7 +100,7 @@ public final class LinuxDnsListeners implements DnsListeners {
             onHost.put(address, open(address, port, next));
             hostProblems.remove(address);
         } catch (IOException e) {
-            hostProblems.put(address, String.valueOf(e.getMessage()));
+            hostProblems.put(address, new Failure(e, address, port));
         }
     }
 
@@ -111,7 +122,7 @@ public final class LinuxDnsListeners implements DnsListeners {
 
     @Override
     public List<String> hostProblems() {
-        return List.copyOf(hostProblems.values());
+        return hostProblems.values().stream().map(Failure::explain).toList();
     }
 
     @Override

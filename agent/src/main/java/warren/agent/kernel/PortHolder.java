@@ -3,6 +3,8 @@ package warren.agent.kernel;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -14,6 +16,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.net.IpAddress;
 
 /// Finds the process that holds a port in the calling thread's network namespace. A search reads
 /// the file descriptors of all processes, so use it only after a bind has failed.
@@ -31,20 +34,36 @@ public enum PortHolder {
 
     /// Names the holder, as in `dnsmasq (PID 812)`, or returns `another program`.
     public String name(int port) {
-        String holder = find(port);
+        String holder = find(null, port);
         return holder == null ? "another program" : holder;
     }
 
     /// The message of `failure`, followed by the holder if the port was in use.
     public String explain(Exception failure, int port) {
-        String message = String.valueOf(failure.getMessage());
-        String holder = message.contains("already in use") ? find(port) : null;
-        return holder == null ? message : message + " by " + holder;
+        return explain(failure, null, port, this);
     }
 
-    private @Nullable String find(int port) {
+    /// The same for a server that binds both protocols at one IPv4 address. Programs that use the
+    /// port at other addresses, as systemd-resolved does with port 53, are not in its way.
+    public static String explainEither(Exception failure, IpAddress address, int port) {
+        return explain(failure, address, port, UDP, TCP);
+    }
+
+    private static String explain(
+            Exception failure, @Nullable IpAddress address, int port, PortHolder... protocols) {
+        String message = String.valueOf(failure.getMessage());
+        return Stream.of(protocols)
+                .filter(_ -> message.contains("already in use"))
+                .flatMap(protocol -> Stream.ofNullable(protocol.find(address, port)))
+                .findFirst()
+                .map(holder -> message + " by " + holder)
+                .orElse(message);
+    }
+
+    /// @param address an IPv4 address; null for any address
+    private @Nullable String find(@Nullable IpAddress address, int port) {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
-            Set<String> sockets = sockets(port);
+            Set<String> sockets = sockets(address, port);
             if (sockets.isEmpty()) {
                 return null;
             }
@@ -61,7 +80,7 @@ public enum PortHolder {
 
     /// The port's sockets, as the links in `/proc/PID/fd` name them. Listeners take precedence,
     /// because other processes may serve their connections.
-    private Set<String> sockets(int port) throws IOException {
+    private Set<String> sockets(@Nullable IpAddress address, int port) throws IOException {
         String table = name().toLowerCase(Locale.ROOT);
         String suffix = ":%04X".formatted(port);
         Set<String> listeners = new HashSet<>();
@@ -72,6 +91,7 @@ public enum PortHolder {
                 lines.filter(line -> line.contains(suffix))
                         .map(line -> line.strip().split(" +", -1))
                         .filter(row -> row.length > INODE && row[LOCAL].endsWith(suffix))
+                        .filter(row -> address == null || covers(row[LOCAL], address))
                         .forEach(
                                 row ->
                                         (row[STATE].equals(LISTENING) ? listeners : others)
@@ -79,6 +99,14 @@ public enum PortHolder {
             }
         }
         return listeners.isEmpty() ? others : listeners;
+    }
+
+    /// The kernel prints an address as hexadecimal words in the machine's byte order.
+    ///
+    /// @param local as in `0100007F:0035`
+    private static boolean covers(String local, IpAddress ipv4) {
+        int word = ByteBuffer.wrap(ipv4.toBytes()).order(ByteOrder.nativeOrder()).getInt();
+        return local.matches("0+:.*") || local.contains("%08X:".formatted(word));
     }
 
     private static boolean holds(Path process, Set<String> sockets) {

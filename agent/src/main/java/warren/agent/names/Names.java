@@ -186,7 +186,7 @@ public final class Names implements AutoCloseable {
                 ? null
                 : ProblemCode.DNS_FAILED.of(
                         "devices cannot resolve names, because the agent " + cause,
-                        "the agent retries; if the ports are in use, find the programs with `ss -lntup` and free either port");
+                        "the agent retries; if the ports are in use, free either port");
     }
 
     /// What keeps containers and devices from resolving names, one sentence each.

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -22,6 +24,7 @@ import warren.agent.port.PortTable;
 import warren.agent.tunnel.FakeTunnel;
 import warren.lab.Machine;
 import warren.linux.namespace.NetworkNamespace;
+import warren.net.IpAddress;
 
 /// Reserves ports and finds their holders, in a namespace of the real kernel.
 @Tag("root")
@@ -85,6 +88,23 @@ final class HostPortsTest {
                                                 return true;
                                             }));
             assertTrue(e.toString().endsWith("in use by " + self), e::toString);
+        }
+    }
+
+    @Test
+    void aProgramAtAnotherAddressIsNotBlamed() throws IOException {
+        IOException failure = new IOException("Address already in use");
+        InetSocketAddress stub = new InetSocketAddress("127.0.0.53", 53);
+        Function<String, NetworkNamespace.Work<String, IOException>> explain =
+                address -> () -> PortHolder.explainEither(failure, IpAddress.parse(address), 53);
+        String blamed =
+                "Address already in use by java (PID " + ProcessHandle.current().pid() + ")";
+        try (DatagramSocket _ = inside(() -> new DatagramSocket(stub))) {
+            assertEquals(failure.getMessage(), inside(explain.apply("169.254.1.1")));
+            assertEquals(blamed, inside(explain.apply("127.0.0.53")));
+        }
+        try (ServerSocket _ = inside(() -> new ServerSocket(53))) {
+            assertEquals(blamed, inside(explain.apply("169.254.1.1")));
         }
     }
 
