@@ -4,17 +4,19 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.LastEndpoints;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.net.Endpoint;
 
-/// Checks the devices of this node. Changes nothing. Thread-safe; blocks for up to half a second.
+/// Checks the devices of this node. Changes nothing. Thread-safe; blocks for up to a second.
 ///
 /// @param observe brings the sessions up to date
 /// @param port the UDP port for devices
@@ -23,8 +25,10 @@ public record DeviceChecks(
     /// Leaves time to respond to the member that asks.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
-    /// @param ping whether it has to answer a ping
-    SideChecks.DeviceState state(Device device, boolean ping) throws IOException {
+    /// @param testable whether it accepts packets from this node's address
+    /// @param target whether it has to answer pings. A device that only sends need not
+    SideChecks.DeviceState state(Device device, boolean testable, boolean target)
+            throws IOException {
         observe.run();
         DeviceSessions.Session session = sessions.of(device);
         String title = "device " + device.name() + " (" + device.address() + ")";
@@ -48,13 +52,27 @@ public record DeviceChecks(
                                             ? " has not connected"
                                             : " has not connected for " + age / 60 + " min"),
                             advice());
-        } else if (ping && !host.isAnswering(device.address(), PING_TIMEOUT)) {
-            problem =
-                    ProblemCode.DEVICE_UNREACHABLE.of(
-                            connected + ", but does not answer pings",
-                            "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets");
+        } else if (testable) {
+            problem = ping(device, connected, target);
         }
         return new SideChecks.DeviceState(connected, problem);
+    }
+
+    private @Nullable Finding ping(Device device, String connected, boolean target)
+            throws IOException {
+        if (!host.isAnswering(device.address(), PING_TIMEOUT)) {
+            return target
+                    ? ProblemCode.DEVICE_UNREACHABLE.of(
+                            connected + ", but does not answer pings",
+                            "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
+                    : null;
+        }
+        return host.answersPings(device.address(), NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
+                ? null
+                : ProblemCode.DEVICE_UNREACHABLE.of(
+                        "%s and answers small pings, but none of %d bytes, so transfers hang"
+                                .formatted(connected, NodeNetwork.DEVICE_MTU),
+                        "let UDP packets of 1360 bytes pass between the device and its gateway");
     }
 
     private String advice() {

@@ -118,7 +118,10 @@ record Diagnosis(
                     "Warren adapts within seconds of traffic, so try again; if it persists, allow ICMP \"fragmentation needed\" and fragments between the nodes");
         }
         String address = target;
-        return address == null || path.container
+        // A device can answer this node's ping, and yet fail its gateway's test with large packets.
+        boolean reached =
+                path.container && !ProblemCode.DEVICE_UNREACHABLE.isIn(peer.remoteFindings());
+        return address == null || reached
                 ? null
                 : atEitherEnd()
                         .findFirst()

@@ -69,7 +69,7 @@ record LocalChecks(
                 if (device != null) {
                     // On an isolated network, a device accepts nothing from this node's address.
                     boolean testable = map.get().cluster().network().around(address).isCommon();
-                    connected.add(devices.state(device, testable && address.equals(target)));
+                    connected.add(devices.state(device, testable, address.equals(target)));
                     routes.add(route(kernel, snapshot, address, NodeNetwork.DEVICE_LINK));
                     continue;
                 }

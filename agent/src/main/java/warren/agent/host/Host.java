@@ -115,6 +115,12 @@ public interface Host extends InstantSource {
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
     boolean isAnswering(IpAddress address, Duration timeout);
 
+    /// Whether an address answers any of a few pings of this size. Blocks the calling thread until
+    /// then.
+    ///
+    /// @param size the length of the IP packet
+    boolean answersPings(IpAddress address, int size, Duration timeout) throws IOException;
+
     /// Runs a test on a thread inside a container's network namespace; false if that is gone.
     boolean testInside(Path netns, BooleanSupplier test);
 

@@ -196,6 +196,11 @@ public final class LinuxHost implements Host {
     }
 
     @Override
+    public boolean answersPings(IpAddress address, int size, Duration timeout) throws IOException {
+        return RawPingSocket.answers(address, size, random().nextLong(), timeout);
+    }
+
+    @Override
     public boolean testInside(Path netns, BooleanSupplier test) {
         try (NetworkNamespace namespace = NetworkNamespace.open(netns)) {
             return namespace.run(test::getAsBoolean);

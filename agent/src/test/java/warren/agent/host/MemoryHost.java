@@ -269,6 +269,11 @@ public final class MemoryHost implements Host {
     }
 
     @Override
+    public boolean answersPings(IpAddress to, int size, Duration timeout) {
+        return network.passes(size) && network.answers(this, to);
+    }
+
+    @Override
     public boolean testInside(Path netns, BooleanSupplier test) {
         return test.getAsBoolean();
     }

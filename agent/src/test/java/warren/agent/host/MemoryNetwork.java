@@ -118,13 +118,16 @@ public final class MemoryNetwork {
             time.at(
                     time.now() + DELAY_NANOS,
                     () -> {
-                        if (target.tunnel().lastHandshake(sender) != null
-                                && bytes <= largestTunnelPacket) {
+                        if (target.tunnel().lastHandshake(sender) != null && passes(bytes)) {
                             target.tunnel().count(sender, bytes + HEADERS, 0);
                             arrival.accept(target);
                         }
                     });
         }
+    }
+
+    boolean passes(int tunnelPacketBytes) {
+        return tunnelPacketBytes <= largestTunnelPacket;
     }
 
     /// Pings a node address, which the kernel answers even without an agent.

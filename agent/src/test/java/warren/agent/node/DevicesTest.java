@@ -426,6 +426,22 @@ class DevicesTest {
     }
 
     @Test
+    void whyNamesAPathThatPassesOnlySmallPacketsToADevice() throws IOException {
+        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        connectFrom("198.51.100.7");
+        var node = gateway.daemon().node();
+        assertTrue(node.why(new WhyRequest(null, "laptop")).good());
+
+        agents.network().filterTunnels(1200);
+
+        for (WhyRequest request :
+                List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
+            String verdict = node.why(request).verdict();
+            assertTrue(verdict.contains("answers small pings, but none of 1280 bytes"), verdict);
+        }
+    }
+
+    @Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
         api().add(new DeviceRequest("short", null, null, null, false, 60L));
         api().add(new DeviceRequest("long", null, null, null, false, 600L));

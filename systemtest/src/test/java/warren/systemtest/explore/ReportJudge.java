@@ -102,7 +102,9 @@ final class ReportJudge {
                 && flow.nodes().stream().noneMatch(world::isOlder)
                 && flow.nodes().stream().anyMatch(this::isJudged)) {
             requireReport(flow);
-            requireExplanation(flow, result);
+            if (flow.ends().stream().noneMatch(this::isUntestable)) {
+                requireExplanation(flow, result);
+            }
         }
     }
 
@@ -177,6 +179,13 @@ final class ReportJudge {
         return workload.isDevice()
                 && !paths.isAttached(workload)
                 && !world.has(workload.node(), FaultKind.TAKE_DEVICE_PORT);
+    }
+
+    /// A gateway cannot ping a device on an isolated network, whose handshakes may still pass.
+    private boolean isUntestable(Workload workload) {
+        return workload.isDevice()
+                && !workload.network().equals("default")
+                && looksSwitchedOff(workload);
     }
 
     /// The other side of a partition has not heard of a container that was attached during it.

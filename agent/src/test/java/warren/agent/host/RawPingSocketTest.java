@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.linux.namespace.NetworkNamespace;
+import warren.net.IpAddress;
+
+@Tag("root")
+final class RawPingSocketTest {
+    @AutoClose private final Lan lan = new Lan();
+
+    @ParameterizedTest
+    @CsvSource({"10.9.0.2, -1", "10.9.0.2, 0", "fd09::2, 1234567890123"})
+    void aPingHasExactlyTheRequestedSize(String address, long number) throws IOException {
+        Machine sender = lan.machine("a", 1);
+        lan.machine("b", 2)
+                .sh(
+                        "nft 'table inet wall { chain wall { type filter hook input priority 0;"
+                                + " meta length gt 1280 drop; }; }'");
+        IpAddress to = IpAddress.parse(address);
+        try (NetworkNamespace network = NetworkNamespace.open(sender.network())) {
+            assertTrue(
+                    network.run(
+                            () -> RawPingSocket.answers(to, 1280, number, Duration.ofSeconds(60))));
+            assertFalse(
+                    network.run(
+                            () -> RawPingSocket.answers(to, 1281, number, Duration.ofMillis(300))));
+        }
+    }
+}
