@@ -311,6 +311,33 @@ final class VxlanTest {
         a.awaitPing("ca", CB);
     }
 
+    @Test
+    @Tag("long")
+    void usesTheTunnelWhenAFilterPassesProbesButNotVxlan() {
+        lan.bridge()
+                .sh(
+                        "nft 'table bridge wall { chain wall { type filter hook forward priority 0;"
+                                + " udp dport 4789 @th,64,8 8 drop; }; }'");
+        try {
+            awaitPath(a, "b", "direct");
+            awaitPath(b, "a", "direct");
+            a.awaitPing("ca", CB);
+            a.awaitProblem("UDP 4789 to b is blocked");
+        } finally {
+            lan.bridge().sh("nft delete table bridge wall");
+        }
+        trustAgain();
+    }
+
+    /// Ends the backoff, which would outlast the other tests.
+    private static void trustAgain() {
+        a.warren("trust", LAN, "--remove").orFail();
+        b.await("it has no problem", agent -> agent.status().problems().isEmpty());
+        Await.until(
+                "b has no VXLAN peer", () -> !b.machine().succeeds("ip", "link", "show", "wrvx"));
+        trust();
+    }
+
     /// Pings while both nodes drop IPv6 packets that match, as firewalld's `IPv6_rpfilter` does.
     /// Like firewalld, the table has a forward chain, which turns the fast path off.
     private static boolean reachesOverIpv6(String match) {

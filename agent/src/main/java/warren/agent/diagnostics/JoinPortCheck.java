@@ -15,12 +15,15 @@ final class JoinPortCheck {
 
     /// Whether this node is behind NAT, or connects to an entry point over WebSocket.
     static boolean isRestricted(NetworkMap map) {
-        return map.paths().nat() != null
-                || map.peers().stream()
-                        .anyMatch(
-                                it ->
-                                        map.path(it.id()) instanceof SelectedPath.WebSocket path
-                                                && path.isToEntryPoint());
+        return map.paths().nat() != null || usesEntryPoint(map);
+    }
+
+    static boolean usesEntryPoint(NetworkMap map) {
+        return map.peers().stream()
+                .anyMatch(
+                        it ->
+                                map.path(it.id()) instanceof SelectedPath.WebSocket path
+                                        && path.isToEntryPoint());
     }
 
     /// Whether the peer's own network may block the connection. Earlier releases do not say so in

@@ -43,6 +43,13 @@ public final class PathFaults {
                         + alternative);
     }
 
+    /// A WebSocket connection drops packets only when its queue is full.
+    static Finding overloaded(String peer) {
+        return ProblemCode.PACKET_LOSS.of(
+                "the WebSocket connection between this node and " + peer + " loses many packets",
+                "check the network and any proxy between the nodes for overload");
+    }
+
     /// The problem of a node with `transport = websocket`; null if it has an entry point or no
     /// peers.
     public static @Nullable Finding missingEntryPoint(NetworkMap map) {
@@ -80,6 +87,6 @@ public final class PathFaults {
         return ProblemCode.FILTER_FORCES_RELAY.of(
                 "something %s on the direct path to %s, so traffic takes a slower path"
                         .formatted(action, NameList.of(peers, NAMED)),
-                "correct that, and Warren returns within ten minutes; or set `transport = websocket` on the node behind the filter, if the cluster has an entry point");
+                "correct that, and Warren returns to the direct path; or set `transport = websocket` on the node behind the filter, if the cluster has an entry point");
     }
 }

@@ -57,6 +57,9 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private Optional<Finding> fromTests() {
+        if (peer.has(Fact.OVER_WEBSOCKET) && (peer.has(Fact.SMALL_ONLY) || peer.has(Fact.LOSSY))) {
+            return Optional.of(PathFaults.overloaded(name()));
+        }
         if (peer.has(Fact.SMALL_ONLY)) {
             return Optional.of(PathFaults.smallOnly(name(), entryPoint()));
         }
@@ -150,7 +153,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
 
     private Finding tunnelSilent() {
         if (peer.has(Fact.PROBE_REPLY)) {
-            if (peer.has(Fact.STILL_SENDING) && peer.has(Fact.SESSION)) {
+            if (peer.has(Fact.ECHOES_DROPPED)) {
                 return dropsGossip();
             }
             return peer.has(Fact.FILTERED)

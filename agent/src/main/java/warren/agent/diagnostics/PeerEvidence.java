@@ -43,6 +43,7 @@ record PeerEvidence(
         /// Such a probe was sent and not answered. Relayed paths cannot be probed.
         PROBE_LOST,
         /// Its path has failed the periodic check, as [warren.agent.map.TunnelHealth] describes.
+        ECHOES_DROPPED,
         FILTERED,
         SMALL_ONLY,
         LOSSY,
@@ -50,8 +51,8 @@ record PeerEvidence(
         JOIN_PORT_REFUSED,
         /// Its WireGuard packets still arrive here, long after it stopped answering.
         STILL_SENDING,
-        /// The last handshake is recent enough for a session.
-        SESSION,
+        /// The path is a WebSocket connection from end to end.
+        OVER_WEBSOCKET,
         /// Neither node has an address that the other can be expected to reach.
         BOTH_BEHIND_NAT,
         /// The cluster has no entry point for nodes without UDP.

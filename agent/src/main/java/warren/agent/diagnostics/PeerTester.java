@@ -25,6 +25,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.member.SharedAddresses;
@@ -93,7 +94,6 @@ record PeerTester(
         Finding detour = null;
         addKnownFacts(silentPeer, facts);
         try (Kernel kernel = host.openKernel()) {
-
             if (!facts.contains(Fact.AGENT_REPLY)) {
                 IpAddress address = peer.address();
                 running.add(
@@ -107,13 +107,19 @@ record PeerTester(
                 Snapshot snapshot = kernel.snapshot();
                 route = route(kernel, snapshot, peer);
                 detour = detour(kernel, snapshot, peer);
-                if (EntryPointCause.needsEntryPoint(
-                        peer, answering(), map.get(), new HostNetwork(snapshot))) {
+                HostNetwork here = new HostNetwork(snapshot);
+                if (EntryPointCause.needsEntryPoint(peer, answering(), map.get(), here)) {
                     facts.add(Fact.NEEDS_ENTRY_POINT);
                 }
-                for (HostPort at : joinAddresses(peer, new HostNetwork(snapshot))) {
+                for (HostPort at : joinAddresses(peer, here)) {
+                    // A firewall that keeps this node on WebSocket may refuse the connection
+                    // itself.
+                    boolean firewalled =
+                            JoinPortCheck.usesEntryPoint(map.get())
+                                    && !at.address().equals(address)
+                                    && !here.isNear(at.address());
                     if (!shared.isAnothers(at)) {
-                        running.add(client.async(() -> facts.addAll(connect(at))));
+                        running.add(client.async(() -> facts.addAll(connect(at, firewalled))));
                     }
                 }
                 for (HostPort at : peer.record().content().endpoints()) {
@@ -213,19 +219,14 @@ record PeerTester(
             facts.add(Fact.STILL_SENDING);
         }
         switch (map.get().tunnelHealth(peer.id())) {
-            case FILTERED -> {
-                // While a session delivers packets, the peer's host may be dropping this node's
-                // after decryption.
-                if (!receiving || !contact.hasSession(host.instant())) {
-                    facts.add(Fact.FILTERED);
-                }
-            }
+            case ECHOES_DROPPED -> facts.add(Fact.ECHOES_DROPPED);
+            case FILTERED -> facts.add(Fact.FILTERED);
             case SMALL_ONLY -> facts.add(Fact.SMALL_ONLY);
             case LOSSY -> facts.add(Fact.LOSSY);
             case PRESUMED, WITHOUT_AGENT, SILENT -> {}
         }
-        if (contact.hasSession(host.instant())) {
-            facts.add(Fact.SESSION);
+        if (map.get().path(peer.id()) instanceof SelectedPath.WebSocket path && path.by() == null) {
+            facts.add(Fact.OVER_WEBSOCKET);
         }
         if (!map.get().view().hasEntryPoint()) {
             facts.add(Fact.NO_ENTRY_POINT);
@@ -300,12 +301,12 @@ record PeerTester(
         }
     }
 
-    private Set<Fact> connect(HostPort at) {
+    private Set<Fact> connect(HostPort at, boolean firewalled) {
         try {
             host.dial(at.address().toInetAddress(), at.port()).close();
             return Set.of(Fact.JOIN_PORT_OPEN);
         } catch (ConnectException _) {
-            return Set.of(Fact.JOIN_PORT_REFUSED);
+            return firewalled ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
         } catch (IOException _) {
             return Set.of();
         }

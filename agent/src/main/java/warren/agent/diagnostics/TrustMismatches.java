@@ -56,7 +56,7 @@ public final class TrustMismatches {
                         "UDP 4789 to "
                                 + names
                                 + " is blocked, so traffic uses WireGuard although the LAN is trusted",
-                        "open the port there");
+                        "open the port there, and allow VXLAN in any firewall between the nodes");
     }
 
     private static boolean isBlocked(PathSnapshot.@Nullable Path path) {

@@ -21,12 +21,20 @@ final class ProbeRules {
     /// Matches the start of a probe. It is cheap and rarely true, so rules test it first.
     static final String MAGIC = "%s %#x".formatted(FIRST_BYTES, Probe.MAGIC);
 
-    static final String NOT_MAGIC = "%s != %#x".formatted(FIRST_BYTES, Probe.MAGIC);
+    /// The next four bytes, where a probe that is disguised as a WireGuard message has its magic
+    /// number. A real message has a random session index there.
+    private static final String NEXT_BYTES = "@th,96,32";
+
+    private static final String DISGUISED = "%s %#x".formatted(NEXT_BYTES, Probe.MAGIC);
+
+    static final String NO_PROBE =
+            "%1$s != %3$#x %2$s != %3$#x".formatted(FIRST_BYTES, NEXT_BYTES, Probe.MAGIC);
 
     private ProbeRules() {}
 
     static void addOutgoing(NftScript script, NftRuleset.Ports ports) {
         script.add(Hook.EARLY_OUTPUT, MAGIC + " jump wr_probe_out");
+        script.add(Hook.EARLY_OUTPUT, DISGUISED + " jump wr_probe_out");
         script.add("wr_probe_out", rewrite("sport", ports.probes(), ports.tunnel()));
         if (ports.relay() != 0) {
             script.add("wr_probe_out", rewrite("sport", ports.relay(), RelayOptions.PORT));
@@ -39,6 +47,7 @@ final class ProbeRules {
             shared.add(VxlanDevice.PORT);
         }
         script.add(Hook.LATE_INPUT, MAGIC + " jump wr_probe_in");
+        script.add(Hook.LATE_INPUT, DISGUISED + " jump wr_probe_in");
         shared.forEach(port -> script.add("wr_probe_in", rewrite("dport", port, ports.probes())));
         if (ports.relay() != 0) {
             script.add("wr_probe_in", rewrite("dport", RelayOptions.PORT, ports.relay()));

@@ -34,7 +34,7 @@ final class ShortcutRules {
         add(
                 script,
                 Hook.LATE_INPUT,
-                "udp dport > %d %s".formatted(CounterPair.LAST_PORT, ProbeRules.NOT_MAGIC));
+                "udp dport > %d %s".formatted(CounterPair.LAST_PORT, ProbeRules.NO_PROBE));
     }
 
     private static void add(NftScript script, Hook hook, String match) {

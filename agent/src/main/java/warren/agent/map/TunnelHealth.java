@@ -7,6 +7,9 @@ public enum TunnelHealth {
     PRESUMED,
     /// Packets have passed since the peer's agent stopped answering.
     WITHOUT_AGENT,
+    /// Packets cross in both directions, but one of the hosts drops those that are addressed to the
+    /// host itself. Containers are not affected.
+    ECHOES_DROPPED,
     /// Nothing was answered, inside or outside the tunnel.
     SILENT,
     /// The peer answered probes at its WireGuard port, but nothing through the tunnel.
@@ -17,7 +20,7 @@ public enum TunnelHealth {
     LOSSY;
 
     public boolean isFailure() {
-        return this != PRESUMED && this != WITHOUT_AGENT;
+        return this != PRESUMED && this != WITHOUT_AGENT && this != ECHOES_DROPPED;
     }
 
     /// Whether the peer is evidently running, so that another path to it may work.

@@ -4,7 +4,6 @@ package warren.agent.peer;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.DiagnosticDatagram;
@@ -13,15 +12,21 @@ import warren.agent.host.PingSocket;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
+import warren.control.ContainerStatus;
+import warren.control.MalformedJsonException;
+import warren.control.Message;
 import warren.net.IpAddress;
 
 /// Sends the echo requests of [TunnelCheck]s: pings, and the diagnostic `echo` request, which
 /// agents of all releases answer with a datagram of the same length. Confined to the `paths` loop.
-final class Echoes implements TunnelChecker.Outbox {
+final class Echoes implements EchoOutbox {
     private static final Logger LOG = System.getLogger(Echoes.class.getName());
 
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
+
+    /// A longer response is not the reply to the shortest echo request, and so is not parsed.
+    private static final int SHORT_RESPONSE = 128;
 
     private final Host host;
     private final ClusterId cluster;
@@ -34,33 +39,56 @@ final class Echoes implements TunnelChecker.Outbox {
         this.agents = agents;
     }
 
-    /// @param onReply takes the number of each reply, on any thread
-    void start(LongConsumer onReply) {
+    /// @param receiver called on any thread
+    void start(Receiver receiver) {
         agents.subscribe(
                 (_, bytes) -> {
                     if (DiagnosticDatagram.isResponse(bytes)) {
-                        onReply.accept(DiagnosticDatagram.number(bytes));
+                        receiver.onReply(DiagnosticDatagram.number(bytes), overlayAddress(bytes));
                     }
                 });
         try {
-            pings = host.openPings(onReply);
+            pings = host.openPings(number -> receiver.onReply(number, null));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "checking paths without pings reason={0}", e.getMessage());
         }
     }
 
+    private @Nullable IpAddress overlayAddress(byte[] response) {
+        if (response.length > SHORT_RESPONSE) {
+            return null;
+        }
+        try {
+            IpAddress ipv4 =
+                    IpAddress.parse(
+                            Message.read(ContainerStatus.class, DiagnosticDatagram.json(response))
+                                    .address());
+            return ipv4.isV4() ? NodeAddress.container(cluster, ipv4) : null;
+        } catch (MalformedJsonException | IllegalArgumentException _) {
+            return null; // another kind of response, or the peer has no address yet
+        }
+    }
+
+    @Override
+    public long ping(IpAddress to, int size) {
+        long number = host.random().nextLong(); // so that no other host can forge the reply
+        PingSocket socket = pings;
+        if (socket != null) {
+            socket.send(to, size, number);
+        }
+        return number;
+    }
+
     @Override
     public long echo(NodeId peer, int size, boolean toAgent) {
-        long number = host.random().nextLong(); // so that no other host can forge the reply
         IpAddress address = NodeAddress.of(cluster, peer);
-        PingSocket socket = pings;
-        if (toAgent || socket == null) {
-            agents.send(
-                    address,
-                    DiagnosticDatagram.request(number, DiagnosticDatagram.echo(size - HEADERS)));
-        } else {
-            socket.send(address, size, number);
+        if (!toAgent && pings != null) {
+            return ping(address, size);
         }
+        long number = host.random().nextLong();
+        agents.send(
+                address,
+                DiagnosticDatagram.request(number, DiagnosticDatagram.echo(size - HEADERS)));
         return number;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.peer;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -8,47 +9,56 @@ import warren.agent.map.TunnelHealth;
 import warren.cluster.node.BoundedMap;
 import warren.net.Endpoint;
 
-/// The endpoints of one peer that have failed a [TunnelCheck], and when to retry them. Such an
-/// endpoint still answers probes, and each retry interrupts traffic. Pure: time is a parameter.
+/// The endpoints of one peer that have failed a [TunnelCheck], and when the next trial may start.
+/// Such an endpoint still answers probes, and each trial that fails interrupts traffic. One filter
+/// usually affects all of a peer's endpoints, so they share one backoff. Pure: time is a parameter.
 final class FailedEndpoints {
-    /// Seconds until a retry, by the number of failures; the last value repeats.
-    private static final int[] BACKOFF_SECONDS = {15, 60, 240, 600};
+    /// Seconds until the next trial, by the number of failures; the last value repeats.
+    private static final int[] BACKOFF_SECONDS = {15, 120, 300, 600};
 
-    /// An endpoint that fails again within this time continues its backoff, even if it has worked
-    /// in between.
+    private static final long SHORTEST_NANOS = TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[0]);
+
+    /// A path that fails again within this time continues its backoff, even if it has worked in
+    /// between.
     private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     /// How long a failure is still reported after its retry was due.
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final class Failure {
-        private int count;
         private long failedNanos;
         private boolean repaired;
-        private boolean retried;
 
-        /// The result of a retry while another path worked, which rules out the peer as the cause.
-        private @Nullable TunnelHealth confirmed;
-
-        long retryNanos() {
-            return failedNanos + TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[count - 1]);
-        }
+        /// False once a shortened backoff was in vain, until [FilterWatch] detects the filter.
+        private boolean detectable = true;
     }
 
     private final Map<Endpoint, Failure> failures = BoundedMap.byAge(8);
 
+    /// How often a failure has interrupted traffic.
+    private int count;
+
+    private long lastNanos;
+    private boolean retried;
+
+    /// The endpoint for which [FilterWatch] has cut the current backoff short; null if none.
+    private @Nullable Endpoint cleared;
+
+    /// The result of a retry while another path worked, which rules out the peer as the cause.
+    private @Nullable TunnelHealth confirmed;
+
     /// @param trial whether another path worked until this one was tried
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
-
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
-        boolean interruptedTraffic = trial || failure.repaired || failure.count == 0;
-        if (interruptedTraffic) {
-            failure.count = Math.min(failure.count + 1, BACKOFF_SECONDS.length);
+        if (trial || failure.repaired || count == 0) {
+            count = Math.min(count + 1, BACKOFF_SECONDS.length);
         }
-        failure.confirmed = trial && failure.count > 1 && reason.blamesPath() ? reason : null;
         failure.failedNanos = nowNanos;
         failure.repaired = false;
-        failure.retried = false;
+        confirmed = trial && count > 1 && reason.blamesPath() ? reason : null;
+        lastNanos = nowNanos;
+        retried = false;
+        cleared = null;
     }
 
     void passed(Endpoint endpoint) {
@@ -67,39 +77,73 @@ final class FailedEndpoints {
         return failures.isEmpty() || failures.values().stream().allMatch(it -> it.repaired);
     }
 
+    private long retryNanos() {
+        return lastNanos
+                + TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[cleared == null ? count - 1 : 0]);
+    }
+
     /// @param urgent whether no path works. There is no traffic to protect then, so only the
-    ///     shortest backoff applies
+    ///     endpoint's own failure counts, with the shortest backoff
     boolean mayTry(Endpoint endpoint, boolean urgent, long nowNanos) {
-        Failure failure = failures.get(endpoint);
-        if (failure == null || failure.repaired) {
+        if (urgent) {
+            Failure failure = failures.get(endpoint);
+            return failure == null
+                    || failure.repaired
+                    || nowNanos - failure.failedNanos >= SHORTEST_NANOS;
+        }
+        if (isEmpty()) {
             return true;
         }
-        return urgent
-                ? nowNanos - failure.failedNanos >= TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[0])
-                : failure.retryNanos() - nowNanos <= 0;
+        boolean othersTurn = cleared != null && !cleared.equals(endpoint);
+        long dueNanos = retryNanos() + (othersTurn ? REPORT_NANOS : 0);
+        return dueNanos - nowNanos <= 0;
+    }
+
+    /// Whether `one` should be tried before `other`, so that endpoints take turns.
+    boolean failedEarlier(Endpoint one, Endpoint other) {
+        Failure first = failures.get(one);
+        Failure second = failures.get(other);
+        return second != null
+                && !second.repaired
+                && (first == null || first.repaired || first.failedNanos - second.failedNanos < 0);
+    }
+
+    /// The endpoints whose retry [#filterGone] could bring forward.
+    List<Endpoint> inLongBackoff(long nowNanos) {
+        return count > 1 && cleared == null && retryNanos() - nowNanos > 0
+                ? failures.keySet().stream().filter(this::contains).toList()
+                : List.of();
+    }
+
+    /// Notes that [DisguisedProbe]s to an endpoint were lost.
+    void filterSeen(Endpoint endpoint) {
+        Failure failure = failures.get(endpoint);
+        if (failure != null) {
+            failure.detectable = true;
+        }
+    }
+
+    /// Notes that they were answered. The filter may just not match them, so this shortens only
+    /// one backoff until they are lost again.
+    void filterGone(Endpoint endpoint) {
+        Failure failure = failures.get(endpoint);
+        if (failure != null && failure.detectable) {
+            failure.detectable = false;
+            cleared = endpoint;
+        }
     }
 
     /// Forgets old failures, and returns true once for each backoff that has ended.
     boolean takeRetry(long nowNanos) {
         failures.values().removeIf(it -> nowNanos - it.failedNanos > MEMORY_NANOS);
-        for (Failure failure : failures.values()) {
-            if (!failure.repaired && !failure.retried && failure.retryNanos() - nowNanos <= 0) {
-                failure.retried = true;
-                return true;
-            }
-        }
-        return false;
+        count = failures.isEmpty() ? 0 : count;
+        boolean due = !retried && !isEmpty() && retryNanos() - nowNanos <= 0;
+        retried |= due;
+        return due;
     }
 
-    /// The fault of an endpoint that has also failed its retry; null if there is none.
+    /// The fault of a path that has also failed its retry; null if there is none.
     @Nullable TunnelHealth confirmed(long nowNanos) {
-        for (Failure failure : failures.values()) {
-            if (!failure.repaired
-                    && failure.confirmed != null
-                    && nowNanos - failure.retryNanos() < REPORT_NANOS) {
-                return failure.confirmed;
-            }
-        }
-        return null;
+        return !isEmpty() && nowNanos - retryNanos() < REPORT_NANOS ? confirmed : null;
     }
 }

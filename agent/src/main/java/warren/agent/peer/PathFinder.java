@@ -74,6 +74,8 @@ final class PathFinder {
     private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
     private final EntryPoints entryPoints;
     private final TunnelChecker checker;
+    private final VxlanChecker vxlanChecker;
+    private final FilterWatch filterWatch;
     private @Nullable Topology topology;
     private PathSnapshot snapshot = PathSnapshot.NONE;
     private WebSockets.@Nullable Needs webSockets;
@@ -87,12 +89,14 @@ final class PathFinder {
     /// @param testEntryPoint see [EntryPoints.Outbox#test]
     PathFinder(
             Outbox outbox,
-            TunnelChecker.Outbox echoes,
+            EchoOutbox echoes,
             BiConsumer<NodeId, Boolean> testEntryPoint,
             long nowNanos) {
         this.outbox = outbox;
         this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), nowNanos);
         this.checker = new TunnelChecker(echoes, outbox, entryPoints::requestChecks, nowNanos);
+        this.vxlanChecker = new VxlanChecker(echoes, outbox, nowNanos);
+        this.filterWatch = new FilterWatch(outbox, nowNanos);
         this.startNanos = nowNanos;
         this.recomputeNanos = nowNanos;
         this.trustKnownNanos = nowNanos;
@@ -175,10 +179,9 @@ final class PathFinder {
     }
 
     /// Whether to ignore a peer's probes and replies from an endpoint. While a filter keeps this
-    /// node
-    /// on WebSocket, only the paths to entry points are retried. Every other peer would interrupt
-    /// its
-    /// traffic to learn the same, and older releases take a probe reply for a working path.
+    /// node on WebSocket, only the paths to entry points are retried. Every other peer would
+    /// interrupt its traffic to learn the same, and older releases take a probe reply for a working
+    /// path.
     boolean ignores(Peer peer, Endpoint from) {
         return peer.path().kind() == PeerPath.Kind.WEBSOCKET_RELAY
                 && !peer.health().health().isFailure()
@@ -188,15 +191,37 @@ final class PathFinder {
     }
 
     /// Handles the reply to an echo request, and returns whether to call [#run] now.
-    boolean echoed(long number, long nowNanos) {
-        return checker.echoed(number, nowNanos);
+    ///
+    /// @param address see [EchoOutbox.Receiver]
+    boolean echoed(long number, @Nullable IpAddress address, long nowNanos) {
+        return checker.echoed(number, nowNanos) || vxlanChecker.echoed(number, address, nowNanos);
+    }
+
+    /// See [TunnelChecker#isAlerted].
+    boolean isAlerted(long nowNanos) {
+        return checker.isAlerted(nowNanos);
+    }
+
+    /// The length field for the reply to a peer's probe.
+    static int replyLength(Peer peer, int length, long nowNanos) {
+        return length == ProbeLengths.ALERT && peer.path().activity().isReceiving(nowNanos)
+                ? ProbeLengths.RECEIVING
+                : length;
     }
 
     /// Handles a peer's probe, and returns whether to call [#run] now.
     boolean probedBy(Peer peer, Endpoint from, int length, long nowNanos) {
-        if (length == TunnelChecker.ALERT_PROBE_LENGTH) {
-            peer.health().request();
+        VxlanPath vxlan = peer.vxlan();
+        if (length == ProbeLengths.ALERT) {
+            checker.alerted(peer, nowNanos);
+            if (vxlan != null) {
+                vxlan.request(nowNanos);
+            }
             return peer.health().check() == null;
+        }
+        if (length == ProbeLengths.VXLAN && vxlan != null) {
+            vxlan.probed(nowNanos);
+            return !vxlan.isOpen();
         }
         // A relay only verifies this node's endpoint, and a WebSocket client chooses for itself.
         if (!peer.kind(from.withoutSource()).isDirectUdp()) {
@@ -212,20 +237,20 @@ final class PathFinder {
     }
 
     /// Handles the reply to any probe, and returns whether to call [#run] now.
-    ///
-    /// @param seen the probe's source as the peer saw it
-    boolean answered(Peer peer, long counter, Endpoint from, Endpoint seen, long nowNanos) {
+    boolean answered(Peer peer, Probe reply, Endpoint from, long nowNanos) {
+        long counter = reply.counter();
+        Endpoint seen = Objects.requireNonNull(reply.seen());
         PendingProbe request = pending.get(counter);
         if (request == null) { // another kind of probe, or a replay: it changes no endpoint
-            checker.probeAnswered(peer, counter, nowNanos);
+            checker.probeAnswered(peer, counter, reply.size(), nowNanos);
+            filterWatch.answered(peer, counter);
             Endpoint at = from.withoutSource();
             if (at.equals(peer.path().current())) {
                 changed |= peer.reached(at, seen, nowNanos);
             }
-            VxlanProbe vxlan = peer.vxlan();
-            return vxlan != null
+            return peer.vxlan() != null
                     && Objects.requireNonNull(topology).underlay().has(seen.address()) // no NAT
-                    && vxlan.answered(counter, nowNanos);
+                    && vxlanChecker.probeAnswered(peer, counter, nowNanos);
         }
         if (!request.peer().equals(peer.id())) {
             return false;
@@ -260,6 +285,8 @@ final class PathFinder {
                             }
                         });
         checker.run(peers.values(), nowNanos);
+        vxlanChecker.run(peers.values(), nowNanos);
+        filterWatch.run(peers.values(), nowNanos);
         entryPoints.run(peers.values(), nowNanos);
         webSockets = topology == null ? null : entryPoints.needs();
         Set<Endpoint> inUse = new HashSet<>();
@@ -288,17 +315,6 @@ final class PathFinder {
         if (round.call()) {
             call(peer);
         }
-        VxlanProbe vxlan = peer.vxlan();
-        if (vxlan != null) {
-            vxlan.run(
-                    to ->
-                            outbox.send(
-                                    peer,
-                                    to,
-                                    ProbeSocket.HOPS,
-                                    peer.usefulSize() + VxlanProbe.HEADERS),
-                    nowNanos);
-        }
     }
 
     private void call(Peer peer) {
@@ -315,10 +331,9 @@ final class PathFinder {
     private long dueNanos(long nowNanos) {
         long next = Deadlines.earlier(nowNanos + PERIOD_NANOS, relays.dueNanos(nowNanos));
         for (Peer peer : peers.values()) {
-            VxlanProbe vxlan = peer.vxlan();
             next = Deadlines.earlier(next, peer.path().dueNanos(nowNanos));
-            next = vxlan == null ? next : Deadlines.earlier(next, vxlan.dueNanos());
         }
+        next = filterWatch.dueNanos(vxlanChecker.dueNanos(next));
         return checker.dueNanos(entryPoints.dueNanos(next));
     }
 

@@ -73,6 +73,8 @@ public final class PathLoop {
     // Read by any thread.
     private volatile @Nullable RelayServer relay;
     private volatile PathSnapshot snapshot = PathSnapshot.NONE;
+    private volatile boolean alerted;
+    private volatile boolean portTaken;
     private volatile Map<NodeId, Contact> contacts = Map.of();
 
     /// @param relayMbit the most to forward for others, in 10⁶ bits a second; 0 to refuse
@@ -110,7 +112,7 @@ public final class PathLoop {
         } else {
             registrar.end();
         }
-        echoes.start(number -> loop.offer(() -> echoed(number)));
+        echoes.start((number, address) -> loop.offer(() -> echoed(number, address)));
         loop.start();
     }
 
@@ -151,9 +153,10 @@ public final class PathLoop {
         return contacts.getOrDefault(peer, Contact.NONE);
     }
 
-    /// Whether the tunnel sends much to some peer, so that a dead path should be noticed soon.
+    /// Whether the tunnel's counters should be observed often: because it sends much to some peer,
+    /// so that a dead path should be noticed soon, or because a path is failing its check.
     public boolean isBusy() {
-        return prober.isBusy();
+        return prober.isBusy() || alerted;
     }
 
     /// Adds the address at which a member answered a join exchange to its candidates.
@@ -217,6 +220,13 @@ public final class PathLoop {
         findSoon();
     }
 
+    /// While another program holds the tunnel's port, probes to that port are ignored. A reply
+    /// would
+    /// make peers conclude that something between the nodes filters WireGuard.
+    public void setPortTaken(boolean taken) {
+        portTaken = taken;
+    }
+
     /// Takes the map whose keys and endpoints the tunnel now has.
     public void applied(NetworkMap map) {
         loop.offer(
@@ -278,8 +288,11 @@ public final class PathLoop {
             return; // still starting
         }
         byte[] head = Probe.head(datagram);
-        if (head != null) {
-            loop.offer(() -> receive(from, head, server));
+        byte[] disguised = atRelay ? null : DisguisedProbe.head(datagram);
+        if (disguised != null) {
+            loop.offer(() -> receive(from, disguised, true, null));
+        } else if (head != null) {
+            loop.offer(() -> receive(from, head, false, server));
         }
         KeyNotice.Header header = KeyNotice.Header.of(datagram);
         if (header != null && server != null) {
@@ -296,34 +309,37 @@ public final class PathLoop {
         }
     }
 
-    private void receive(Endpoint from, byte[] head, @Nullable RelayServer server) {
+    private void receive(
+            Endpoint from, byte[] head, boolean disguised, @Nullable RelayServer server) {
         Prober.Received received = prober.read(head);
-        if (received == null || (server == null && finder.ignores(received.peer(), from))) {
+        if (received == null
+                || (server == null && (portTaken || finder.ignores(received.peer(), from)))) {
             return;
         }
         Probe probe = received.probe();
         ProbeSession session = received.session();
-        Endpoint seen = probe.seen();
+        Peer peer = received.peer();
         if (server != null) {
             server.receive(from, received);
             loop.dueBy(registrar.check(host.nanoTime())); // its process may have to start
-        } else if (seen != null) {
+        } else if (probe.seen() != null) {
             session.answered(probe, host.nanoTime());
             loop.dueBy(session.dueNanos());
-            if (finder.answered(received.peer(), probe.counter(), from, seen, host.nanoTime())) {
+            if (finder.answered(peer, probe, from, host.nanoTime())) {
                 findSoon();
             }
         } else if (session.isNew(probe)) {
-            prober.socket()
-                    .send(from, new Probe(probe.size(), probe.counter(), from).seal(session.key()));
-            if (finder.probedBy(received.peer(), from, probe.size(), host.nanoTime())) {
+            int length = PathFinder.replyLength(peer, probe.size(), host.nanoTime());
+            Probe reply = new Probe(length, probe.counter(), from);
+            prober.socket().send(from, Prober.seal(reply, session, disguised));
+            if (!disguised && finder.probedBy(peer, from, probe.size(), host.nanoTime())) {
                 findSoon();
             }
         }
     }
 
-    private void echoed(long number) {
-        if (finder.echoed(number, host.nanoTime())) {
+    private void echoed(long number, @Nullable IpAddress address) {
+        if (finder.echoed(number, address, host.nanoTime())) {
             findSoon();
         }
     }
@@ -358,7 +374,9 @@ public final class PathLoop {
     }
 
     private void publish() {
-        if (!finder.snapshot().equals(snapshot)) {
+        boolean wasAlerted = alerted;
+        alerted = finder.isAlerted(host.nanoTime());
+        if (!finder.snapshot().equals(snapshot) || (alerted && !wasAlerted)) {
             snapshot = finder.snapshot();
             onChange.run();
         }

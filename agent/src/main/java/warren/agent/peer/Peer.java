@@ -28,9 +28,6 @@ final class Peer {
     /// How long a member that others reach is unreachable before this node looks for relays.
     private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// The largest packet that the tunnel carries over the smallest supported path MTU.
-    private static final int USEFUL_SIZE = HostNetwork.MIN_MTU - HostNetwork.OVERHEAD;
-
     /// What relay selection and the published path depend on. Cheap to build and compare.
     ///
     /// @param at the endpoint in use
@@ -88,7 +85,7 @@ final class Peer {
                     null);
     private @Nullable Endpoint seenByRelay;
     private @Nullable ProbeSession session;
-    private @Nullable VxlanProbe vxlan;
+    private @Nullable VxlanPath vxlan;
 
     Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, long nowNanos) {
         this.topology = topology;
@@ -122,7 +119,7 @@ final class Peer {
         PeerPath.Kind kind = path.kind();
         return kind != null && !kind.isDirectUdp()
                 ? HostNetwork.MIN_MTU
-                : Math.min(USEFUL_SIZE, selected().mtu());
+                : Math.min(TunnelCheck.USEFUL_SIZE, selected().mtu());
     }
 
     PeerEndpoints endpoints() {
@@ -143,7 +140,7 @@ final class Peer {
     }
 
     /// Null unless the peer may use VXLAN.
-    @Nullable VxlanProbe vxlan() {
+    @Nullable VxlanPath vxlan() {
         return vxlan;
     }
 
@@ -156,7 +153,7 @@ final class Peer {
         endpoints = nextEndpoints;
         IpAddress address = endpoints.vxlan();
         if (vxlan == null || !vxlan.address().equals(address)) {
-            vxlan = address == null ? null : new VxlanProbe(address, vxlanNanos);
+            vxlan = address == null ? null : new VxlanPath(address, vxlanNanos);
         }
     }
 
@@ -256,7 +253,7 @@ final class Peer {
                         health.health().blamesPath()
                                 || (endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS)),
                         session == null ? 0 : session.mtu(),
-                        vxlan != null && vxlan.isOpen(nowNanos) ? vxlan.address() : null,
+                        vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
                         vxlan != null && vxlan.isBlocked(nowNanos),
                         health.health(),
                         path.failed().confirmed(nowNanos));
@@ -293,6 +290,9 @@ final class Peer {
         int route = target == null ? underlay.mtuOfLinks() : underlay.mtuTo(target);
         // The host's own links may have changed since the measurement.
         int mtu = HostNetwork.tunnelMtu(summary.mtu == 0 ? route : Math.min(summary.mtu, route));
+        if (path.mayReturnToIndirect()) { // so that a failed trial resizes no container
+            mtu = Math.min(mtu, HostNetwork.MIN_MTU);
+        }
         return remote == null
                 ? new SelectedPath.Direct(candidates, mtu)
                 : new SelectedPath.Vxlan(candidates, mtu, remote);

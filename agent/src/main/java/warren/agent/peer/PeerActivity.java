@@ -31,6 +31,10 @@ final class PeerActivity {
     /// The smallest message that is answered: a handshake initiation.
     private static final int INITIATION_BYTES = 148;
 
+    /// How recently a large packet must have arrived for [#isReceiving]. That is shorter than a
+    /// failing check, so packets from before a fault do not count.
+    private static final long RECEIVING_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     /// @param endpoint follows roaming while the handshake is fresh
     private record Session(Instant handshake, Endpoint endpoint) {}
 
@@ -41,6 +45,8 @@ final class PeerActivity {
     private long sent;
     private long sentWhenReceived;
     private long busyUntilNanos;
+    private long observedNanos;
+    private long receivingUntilNanos;
 
     // A probe reply counts for these, as tunnel traffic does.
     private long sentWhenHeard;
@@ -49,6 +55,8 @@ final class PeerActivity {
     PeerActivity(long nowNanos) {
         this.heardNanos = nowNanos;
         this.busyUntilNanos = nowNanos;
+        this.observedNanos = nowNanos;
+        this.receivingUntilNanos = nowNanos;
     }
 
     /// Takes the device's counters. If they have fallen, the peer or the device is a new one.
@@ -62,6 +70,11 @@ final class PeerActivity {
         }
         contact = next(state, at, now);
         boolean increased = state.rxBytes() > received;
+        if (state.rxBytes() - received >= TunnelCheck.USEFUL_SIZE) {
+            // The packets may have arrived right after the previous observation.
+            receivingUntilNanos = observedNanos + RECEIVING_NANOS;
+        }
+        observedNanos = nowNanos;
         busyUntilNanos = state.txBytes() == sent ? busyUntilNanos : nowNanos + BUSY_NANOS;
         if (state.rxBytes() < received || state.txBytes() < sentWhenHeard) {
             sentWhenHeard = state.txBytes();
@@ -156,6 +169,11 @@ final class PeerActivity {
 
     boolean isBusy(long nowNanos) {
         return busyUntilNanos - nowNanos > 0;
+    }
+
+    /// Whether the tunnel has certainly received more than handshakes in the last few seconds.
+    boolean isReceiving(long nowNanos) {
+        return receivingUntilNanos - nowNanos > 0;
     }
 
     long receivedBytes() {

@@ -26,9 +26,14 @@ final class PeerHealth {
 
     private TunnelHealth health = TunnelHealth.PRESUMED;
     private @Nullable TunnelCheck check;
-    private long bytesAtStart;
+    private long sentAtStart;
+    private long receivedAtStart;
     private long endedNanos;
     private long receivedAtEnd;
+
+    /// Whether the peer's packets arrived during the last check. More of them are then no sign that
+    /// a fault has ended.
+    private boolean heardDuringCheck;
 
     // The state of the path and the member at the last update.
     private @Nullable Endpoint endpoint;
@@ -64,18 +69,23 @@ final class PeerHealth {
     }
 
     /// Follows changes of the path and of the member's state in gossip.
-    void update(boolean nowAlive) {
+    void update(boolean nowAlive, long nowNanos) {
         if (nowAlive != alive) {
             alive = nowAlive;
             outdated = true;
             requested |= !alive && path.activity().contact().hadSession();
-            health = health.isFailure() ? health : TunnelHealth.PRESUMED;
+            health = health == TunnelHealth.WITHOUT_AGENT ? TunnelHealth.PRESUMED : health;
         }
         if (onTrial != path.isOnTrial() || path.current() == null) {
             onTrial = path.isOnTrial();
             check = null;
         }
         if (!Objects.equals(endpoint, path.current())) {
+            // The other end may finish its check first, and move both ends away.
+            TunnelHealth suspicion = check == null ? null : check.suspicion();
+            if (endpoint != null && suspicion != null && suspicion.blamesPath()) {
+                path.leftFailing(endpoint, suspicion, nowNanos);
+            }
             endpoint = path.current();
             outdated = true;
             if (check != null) {
@@ -89,9 +99,11 @@ final class PeerHealth {
         if (endpoint == null) {
             return Need.NONE;
         }
-        boolean heard = path.activity().receivedBytes() != receivedAtEnd;
-        if (onTrial || (health == TunnelHealth.SILENT && heard)) {
+        if (onTrial) {
             return Need.NOW;
+        }
+        if (health == TunnelHealth.SILENT && path.activity().receivedBytes() != receivedAtEnd) {
+            return heardDuringCheck && !outdated ? Need.REGULAR : Need.NOW;
         }
         if (health == TunnelHealth.SILENT && !alive && !requested) {
             return Need.NONE;
@@ -114,11 +126,13 @@ final class PeerHealth {
 
     void start() {
         check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY);
-        bytesAtStart = bytes();
+        sentAtStart = path.activity().sentBytes();
+        receivedAtStart = path.activity().receivedBytes();
     }
 
-    private long bytes() {
-        return path.activity().sentBytes() + path.activity().receivedBytes();
+    private boolean isCongested() {
+        long sent = path.activity().sentBytes() - sentAtStart;
+        return sent + path.activity().receivedBytes() - receivedAtStart > CONGESTED_BYTES;
     }
 
     void passed(long nowNanos) {
@@ -128,14 +142,18 @@ final class PeerHealth {
     }
 
     void failed(TunnelHealth reason, long nowNanos) {
-        if (!onTrial && reason == TunnelHealth.LOSSY && bytes() - bytesAtStart > CONGESTED_BYTES) {
+        if (!onTrial && reason == TunnelHealth.LOSSY && isCongested()) {
             passed(nowNanos);
             return;
         }
         if (!onTrial) { // after a trial, traffic returns to a path that works
             health = reason;
         }
-        path.checkFailed(reason, nowNanos);
+        if (reason.isFailure()) {
+            path.checkFailed(reason, nowNanos);
+        } else {
+            path.checkPassed(nowNanos);
+        }
         end(nowNanos);
     }
 
@@ -145,5 +163,6 @@ final class PeerHealth {
         requested = false;
         endedNanos = nowNanos;
         receivedAtEnd = path.activity().receivedBytes();
+        heardDuringCheck = receivedAtEnd != receivedAtStart;
     }
 }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Deadlines;
 import warren.agent.map.TunnelHealth;
 import warren.net.Endpoint;
 import warren.net.PeerState;
@@ -71,17 +70,14 @@ final class PeerPath {
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
-    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /// The probe interval for a peer without traffic. There may be a thousand of those.
-    private static final long IDLE_REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
 
     /// How long the public endpoint of a peer behind NAT is not probed, while this node looks for a
     /// common relay. Many routers create a conntrack entry for an unsolicited packet, and then map
     /// the peer to a different port.
     private static final long RELAY_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// How long a far endpoint that has replied waits for an on-link one.
+    /// How long a far endpoint that has replied waits for an on-link one, and an endpoint that
+    /// has failed for one that has not.
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// How much longer one end waits before it chooses the endpoint of a new session. If both ends
@@ -96,15 +92,6 @@ final class PeerPath {
 
     /// How long the tunnel may take to apply the chosen endpoint.
     private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /// Seconds from one attempt to use a better endpoint to the next; the last one repeats. A NAT
-    /// drops the conntrack entry of an unsolicited probe after 30 s of silence.
-    private static final int[] UPGRADE_SECONDS = {1, 4, 40, 120, 300, 900};
-
-    /// The TTL for hole punching, by attempt. The distance to the peer's NAT is unknown.
-    private static final int[] HOPS = {4, 8, 2};
 
     private final boolean upgrades;
     private final Function<Endpoint, Kind> kinds;
@@ -136,28 +123,8 @@ final class PeerPath {
     /// Whether the tunnel has ever received anything from the peer.
     private boolean everReceived;
 
-    // The current probing attempt.
-    private boolean probing = true;
-    private boolean calling;
-
-    /// Whether the peer has received the call. Only then has it created a mapping in its NAT.
-    private boolean callAnswered;
-
-    private int round;
-    private long roundNanos;
-    private long beganNanos;
-    private long dueNanos;
-    private @Nullable Endpoint found;
-    private long foundNanos;
-
-    // When the next attempt may begin.
-    private int attempts;
-    private long nextAttemptNanos;
-    private long sentAtAttempt = -1;
-
-    /// Whether this node has just regained UDP. Only it knows that, so it makes the first attempts
-    /// even if the peer is the end that upgrades.
-    private boolean regained;
+    private final ProbeAttempt attempt;
+    private final UpgradeSchedule schedule;
 
     // The endpoint that the tunnel has yet to use. The timeout starts once it has been written.
     private @Nullable Endpoint pending;
@@ -181,10 +148,8 @@ final class PeerPath {
         this.kinds = kinds;
         this.activity = new PeerActivity(nowNanos);
         this.lostNanos = nowNanos;
-        this.beganNanos = nowNanos;
-        this.roundNanos = nowNanos - REPEAT_NANOS;
-        this.dueNanos = nowNanos;
-        this.nextAttemptNanos = nowNanos;
+        this.attempt = new ProbeAttempt(nowNanos);
+        this.schedule = new UpgradeSchedule(nowNanos);
     }
 
     /// Updates the peer's endpoints and relays.
@@ -197,11 +162,11 @@ final class PeerPath {
         behindNat = !endpoints.relays().isEmpty();
         alive = endpoints.alive();
         if (changed && lost) {
-            dueNanos = earliestRound(nowNanos);
+            attempt.hurry(nowNanos);
             moved(nowNanos);
         } else if (changed && isRelayed()) {
-            attempts = 0;
-            startAttempt(nowNanos);
+            schedule.resetPauses();
+            startAttempt(isRelayed(), nowNanos);
         }
     }
 
@@ -235,15 +200,13 @@ final class PeerPath {
         } else if (!lost && activity.isUnanswered(nowNanos)) {
             lost = true;
             lostNanos = nowNanos;
-            startAttempt(nowNanos);
+            startAttempt(isRelayed(), nowNanos);
         }
     }
 
     /// Notes that this node's addresses have changed, so that better endpoints may be reachable.
     void moved(long nowNanos) {
-        attempts = 0;
-        nextAttemptNanos = nowNanos;
-        sentAtAttempt = -1;
+        schedule.reset(nowNanos);
     }
 
     private void use(@Nullable Endpoint endpoint, long nowNanos) {
@@ -257,12 +220,10 @@ final class PeerPath {
         }
         Kind now = kind();
         if (now != before) {
-            regained = before == Kind.WEBSOCKET_RELAY && now == Kind.RELAY;
             // A better one worked until now, or direct ones were never tried.
             boolean worse = before != null && now != null && now.compareTo(before) > 0;
-            attempts = worse || isRelayed() ? 0 : 2;
-            nextAttemptNanos = nowNanos + TimeUnit.SECONDS.toNanos(UPGRADE_SECONDS[attempts]);
-            sentAtAttempt = -1;
+            boolean regained = before == Kind.WEBSOCKET_RELAY && now == Kind.RELAY;
+            schedule.kindChanged(worse || isRelayed(), regained, nowNanos);
         }
     }
 
@@ -294,7 +255,14 @@ final class PeerPath {
             lostNanos = lost ? lostNanos : nowNanos;
             lost = true;
             broken = true;
-            startAttempt(nowNanos);
+            startAttempt(isRelayed(), nowNanos);
+        }
+    }
+
+    /// Notes that an endpoint was left while it was failing its check.
+    void leftFailing(Endpoint endpoint, TunnelHealth reason, long nowNanos) {
+        if (kinds.apply(endpoint).isDirectUdp()) {
+            failed.failed(endpoint, reason, false, nowNanos);
         }
     }
 
@@ -310,15 +278,9 @@ final class PeerPath {
                 : failed.mayTry(endpoint, urgent, nowNanos);
     }
 
-    private void startAttempt(long nowNanos) {
-        probing = true;
-        calling = isRelayed();
-        callAnswered = false;
-        round = 0;
-        found = null;
-        beganNanos = nowNanos;
-        dueNanos = earliestRound(nowNanos);
-        sentAtAttempt = activity.sentBytes();
+    private void startAttempt(boolean call, long nowNanos) {
+        attempt.start(call, nowNanos);
+        schedule.attemptBegan(activity.sentBytes());
     }
 
     /// Notes a probe that the peer sent from this endpoint.
@@ -327,7 +289,7 @@ final class PeerPath {
     boolean probedFrom(Endpoint endpoint, long nowNanos) {
         boolean changed = !endpoint.equals(source) && !endpoint.equals(current);
         source = endpoint;
-        callAnswered = true;
+        attempt.callAnswered();
         boolean helps = changed && (lost || isRelayed());
         if (helps) {
             joinAttempt(nowNanos);
@@ -346,21 +308,15 @@ final class PeerPath {
     }
 
     private void joinAttempt(long nowNanos) {
-        if (!probing) {
-            startAttempt(nowNanos);
-            calling = false;
+        if (!attempt.isRunning()) {
+            startAttempt(false, nowNanos);
         }
-        dueNanos = earliestRound(nowNanos);
-    }
-
-    /// The earliest time for the next round. This rate limit holds whatever the peer does.
-    private long earliestRound(long nowNanos) {
-        return Deadlines.later(roundNanos + REPEAT_NANOS, nowNanos);
+        attempt.hurry(nowNanos);
     }
 
     /// Notes the peer's reply to a call.
     void callReplied(long nowNanos) {
-        callAnswered = true;
+        attempt.callAnswered();
         heard(nowNanos);
     }
 
@@ -368,16 +324,21 @@ final class PeerPath {
     void answered(Endpoint endpoint, long nowNanos) {
         if (endpoint.equals(current)) {
             heard(nowNanos);
-        } else if (probing
+        } else if (attempt.isRunning()
                 && isWanted(endpoint)
                 && mayTry(endpoint, nowNanos)
-                && isBetter(endpoint, found)) {
-            foundNanos =
-                    nowNanos
-                            + (isNear(endpoint) ? 0 : GRACE_NANOS)
-                            + (current == null ? headStartNanos() : 0);
-            found = endpoint;
+                && beats(endpoint, attempt.best())) {
+            long graceNanos = isNear(endpoint) && !failed.contains(endpoint) ? 0 : GRACE_NANOS;
+            attempt.found(
+                    endpoint, nowNanos + graceNanos + (current == null ? headStartNanos() : 0));
         }
+    }
+
+    /// Endpoints that have failed take turns, whatever their kind.
+    private boolean beats(Endpoint one, @Nullable Endpoint other) {
+        return other == null
+                || failed.failedEarlier(one, other)
+                || (isBetter(one, other) && !failed.failedEarlier(other, one));
     }
 
     private long headStartNanos() {
@@ -404,7 +365,7 @@ final class PeerPath {
     /// Uses a worse endpoint, which has answered while the current one has not.
     void fallBackTo(Endpoint endpoint, long nowNanos) {
         if (!endpoint.equals(current)) {
-            probing = false;
+            attempt.stop();
             choose(endpoint, nowNanos);
         }
     }
@@ -454,7 +415,7 @@ final class PeerPath {
     /// Returns the probes to send now. Call it at [#dueNanos], and after any event.
     Round next(long nowNanos) {
         if (isOnTrial()) {
-            probing = false;
+            attempt.stop();
             return Round.NONE;
         }
         if (failed.takeRetry(nowNanos)) {
@@ -467,65 +428,50 @@ final class PeerPath {
                     .findFirst()
                     .ifPresent(it -> choose(it, nowNanos));
         }
-        if (probing) {
+        if (attempt.isRunning()) {
             finishIfDone(nowNanos);
         }
-        if (!probing && lost) {
+        if (!attempt.isRunning() && lost) {
             fallBack(nowNanos);
         }
-        if (!probing && nextAttemptNanos - nowNanos <= 0 && mayImprove()) {
-            startAttempt(nowNanos);
+        if (!attempt.isRunning()
+                && schedule.isDue(activity.sentBytes(), nowNanos)
+                && mayImprove()) {
+            startAttempt(isRelayed(), nowNanos);
         }
-        return probing && dueNanos - nowNanos <= 0 ? round(nowNanos) : Round.NONE;
+        return attempt.isRoundDue(nowNanos) ? round(nowNanos) : Round.NONE;
     }
 
     private Round round(long nowNanos) {
-        roundNanos = nowNanos;
-        dueNanos = nowNanos + (activity.sentBytes() > 0 ? REPEAT_NANOS : IDLE_REPEAT_NANOS);
-        boolean punching = calling && !callAnswered && !lost;
+        attempt.beginRound(activity.sentBytes() == 0, nowNanos);
         List<Endpoint> due = probeTargets();
-        if (found != null) {
-            due.removeIf(each -> !isBetter(each, found));
-        }
-        Round now =
-                new Round(due, punching ? HOPS[attempts % HOPS.length] : 0, calling && round < 3);
-        round++;
-        return now;
+        due.removeIf(each -> !beats(each, attempt.best()));
+        return attempt.probes(due, lost ? 0 : schedule.punchingHops());
     }
 
     private void finishIfDone(long nowNanos) {
-        Endpoint best = found;
-        if (best != null && foundNanos - nowNanos <= 0) {
-            found = null;
-            if (isWanted(best)) {
-                probing = false;
-                Endpoint working = (!lost && (everReceived || isRelayed())) ? current : null;
-                choose(best, nowNanos);
-                beforeTrial = working;
-                return;
-            }
+        Endpoint best = attempt.takeBest(nowNanos);
+        if (best != null && isWanted(best)) {
+            attempt.stop();
+            Endpoint working = (!lost && (everReceived || isRelayed())) ? current : null;
+            choose(best, nowNanos);
+            beforeTrial = working;
+            return;
         }
         boolean first = !everReceived && !relays.isEmpty();
         boolean relayDied = isRelayed() && !relays.isEmpty() && !relays.contains(current);
         long timeout = first || relayDied ? FIRST_NANOS : TIMEOUT_NANOS;
         timeout += lost ? headStartNanos() : 0;
         boolean satisfied = !lost && !isImprovable();
-        if (satisfied || (found == null && nowNanos - beganNanos >= timeout)) {
-            probing = false;
-            nextAttemptNanos = nowNanos + (lost ? RETRY_NANOS : pauseNanos());
+        if (satisfied || attempt.hasFailed(timeout, nowNanos)) {
+            attempt.stop();
+            schedule.attemptEnded(lost, nowNanos);
         }
     }
 
-    private long pauseNanos() {
-        attempts = Math.min(attempts + 1, UPGRADE_SECONDS.length - 1);
-        regained &= attempts <= 2;
-        return TimeUnit.SECONDS.toNanos(UPGRADE_SECONDS[attempts]);
-    }
-
-    /// Whether to look for a better endpoint, once it is time. An idle peer needs none.
+    /// Whether to look for a better endpoint, once it is time.
     private boolean mayImprove() {
-        return activity.sentBytes() != sentAtAttempt
-                && (lost || ((upgrades() || regained) && isImprovable()));
+        return lost || ((upgrades() || schedule.hasRegainedUdp()) && isImprovable());
     }
 
     private boolean isImprovable() {
@@ -542,7 +488,8 @@ final class PeerPath {
         if (source != null) {
             all.add(source);
         }
-        boolean awaited = !relays.isEmpty() || roundNanos - lostNanos < RELAY_SEARCH_NANOS;
+        boolean awaited =
+                !relays.isEmpty() || attempt.lastRoundNanos() - lostNanos < RELAY_SEARCH_NANOS;
         if (lost && !everReceived && !isRelayed() && behindNat && awaited) {
             all.removeIf(each -> !isNear(each) && !each.equals(source));
         } else if (!lost && current != null) {
@@ -576,10 +523,7 @@ final class PeerPath {
 
     /// When [#next] has something to do, unless an event comes first.
     long dueNanos(long nowNanos) {
-        if (probing) {
-            return found == null ? dueNanos : Deadlines.earlier(foundNanos, dueNanos);
-        }
-        return nextAttemptNanos - nowNanos > 0 ? nextAttemptNanos : nowNanos + RETRY_NANOS;
+        return attempt.isRunning() ? attempt.dueNanos() : schedule.dueNanos(nowNanos);
     }
 
     /// The endpoint to set in the tunnel's device; null to keep the one that it has.
@@ -602,6 +546,11 @@ final class PeerPath {
 
     boolean isOnTrial() {
         return beforeTrial != null;
+    }
+
+    /// Whether a trial would return to a relay or to WebSocket if it failed.
+    boolean mayReturnToIndirect() {
+        return beforeTrial != null && !kinds.apply(beforeTrial).isDirectUdp();
     }
 
     /// Whether the endpoint in use must pass a check before relay selection may rely on it.

@@ -33,6 +33,10 @@ final class Prober implements PathFinder.Outbox {
     /// With many busy peers, each adds this much to the pause: at most 50 rounds start per second.
     private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /// The same for a peer that may use VXLAN. It counts as busy even when it is idle, so all such
+    /// peers together get one round per second.
+    private static final long VXLAN_SHARE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /// How many rounds start at once, and the gap before the next. The socket's buffer holds them.
     private static final int BURST = 8;
 
@@ -138,8 +142,13 @@ final class Prober implements PathFinder.Outbox {
         if (session == null) {
             return -1;
         }
-        socket().send(to, new Probe(length, counter, null).seal(session.key()), hops);
+        Probe probe = new Probe(length, counter, null);
+        socket().send(to, seal(probe, session, DisguisedProbe.hasLength(length)), hops);
         return counter++;
+    }
+
+    static byte[] seal(Probe probe, ProbeSession session, boolean disguised) {
+        return disguised ? DisguisedProbe.seal(probe, session.key()) : probe.seal(session.key());
     }
 
     /// Sends the MTU probes that are due, and returns when to call again.
@@ -153,6 +162,8 @@ final class Prober implements PathFinder.Outbox {
                         .count();
         busy = count > 0;
         long pauseNanos = Math.max(PAUSE_NANOS, count * SHARE_NANOS);
+        long vxlanCount = peers.stream().filter(peer -> peer.vxlan() != null).count();
+        long vxlanPauseNanos = Math.max(pauseNanos, vxlanCount * VXLAN_SHARE_NANOS);
         long dueNanos = nowNanos + IDLE_NANOS;
         int rounds = 0;
         for (Peer peer : peers) {
@@ -166,7 +177,11 @@ final class Prober implements PathFinder.Outbox {
             if (rounds == BURST) {
                 return nowNanos + GAP_NANOS;
             }
-            List<Probe> requests = session.requests(counter, nowNanos, pauseNanos);
+            List<Probe> requests =
+                    session.requests(
+                            counter,
+                            nowNanos,
+                            session.isTunnelBusy(nowNanos) ? pauseNanos : vxlanPauseNanos);
             counter += requests.size();
             rounds += requests.isEmpty() ? 0 : 1;
             requests.forEach(it -> socket().send(session.endpoint(), it.seal(session.key())));

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.HostNetwork;
 import warren.agent.map.TunnelHealth;
 
 /// One application of the rule that a path works only if tunnel packets of a useful size pass in
@@ -15,6 +16,9 @@ import warren.agent.map.TunnelHealth;
 /// is.
 final class TunnelCheck {
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// The largest packet that the tunnel carries over the smallest supported path MTU.
+    static final int USEFUL_SIZE = HostNetwork.MIN_MTU - HostNetwork.OVERHEAD;
 
     /// How long a symptom must last. WireGuard repeats a lost handshake after 5 s.
     private static final int ROUNDS = 12;
@@ -65,6 +69,7 @@ final class TunnelCheck {
     private int lastReplyRound;
     private Reply best = Reply.NONE;
     private int bestSinceRound;
+    private boolean packetsCross;
 
     /// @param trial whether the path is replacing one that works
     /// @param lossy whether the last check found heavy loss
@@ -84,6 +89,12 @@ final class TunnelCheck {
         }
         firstValidRound = round;
         best = Reply.NONE;
+        packetsCross = false;
+    }
+
+    /// Notes whether the tunnels' counters at both ends show large packets arriving right now.
+    void packetsCross(boolean crossing) {
+        packetsCross = crossing;
     }
 
     /// Notes a reply, and returns whether the path has passed.
@@ -101,17 +112,30 @@ final class TunnelCheck {
                 && largeReplies.merge(request.number, 1, Integer::sum) >= needed;
     }
 
-    /// Why the path has failed; null while the check continues.
+    /// The fault that the replies so far point to; null if it is too early to tell.
+    @Nullable TunnelHealth suspicion() {
+        return !trial && hasLasted(TRIAL_ROUNDS) ? symptom() : null;
+    }
+
+    /// Why the echo requests have failed; null while the check continues.
     @Nullable TunnelHealth failure() {
-        boolean lasting = best != Reply.NONE && lastReplyRound - bestSinceRound >= ROUNDS;
-        if (trial ? round >= TRIAL_ROUNDS : lasting) {
-            return switch (best) {
-                case NONE -> TunnelHealth.SILENT;
-                case PROBE -> TunnelHealth.FILTERED;
-                case SMALL -> TunnelHealth.SMALL_ONLY;
-                case LARGE -> TunnelHealth.LOSSY;
-            };
+        if (trial ? round >= TRIAL_ROUNDS : hasLasted(ROUNDS)) {
+            return symptom();
         }
         return round - lastReplyRound >= ROUNDS ? TunnelHealth.SILENT : null;
+    }
+
+    private boolean hasLasted(int rounds) {
+        return best != Reply.NONE && lastReplyRound - bestSinceRound >= rounds;
+    }
+
+    private TunnelHealth symptom() {
+        return switch (best) {
+            case NONE -> TunnelHealth.SILENT;
+            case PROBE ->
+                    packetsCross && !trial ? TunnelHealth.ECHOES_DROPPED : TunnelHealth.FILTERED;
+            case SMALL -> TunnelHealth.SMALL_ONLY;
+            case LARGE -> TunnelHealth.LOSSY;
+        };
     }
 }

@@ -13,17 +13,12 @@ import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
 import warren.cluster.node.BoundedMap;
-import warren.cluster.node.NodeId;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
 /// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
 /// Confined to the `paths` loop.
 final class TunnelChecker {
-    /// A probe of this length asks the peer for a check of its own. A peer that receives nothing
-    /// and has nothing to send would not notice the fault, nor register with a relay.
-    static final int ALERT_PROBE_LENGTH = Probe.LENGTH + 1;
-
     /// The pause between checks of a busy or failing peer.
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -38,17 +33,12 @@ final class TunnelChecker {
 
     private static final int MAX_PENDING = 2048;
 
-    interface Outbox {
-        /// Sends an echo request through the tunnel, and returns the number of its reply.
-        ///
-        /// @param size the length of the IP packet, in both directions; 0 for the shortest
-        /// @param toAgent whether the peer's agent is to reply instead of its kernel
-        long echo(NodeId peer, int size, boolean toAgent);
-    }
+    /// How long an alert, sent or received, keeps [#isAlerted] true.
+    private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
 
-    private final Outbox echoes;
+    private final EchoOutbox echoes;
     private final PathFinder.Outbox probes;
     private final Runnable onTrouble;
     private final Map<Long, Request> pendingEchoes = BoundedMap.byAge(MAX_PENDING);
@@ -56,20 +46,22 @@ final class TunnelChecker {
 
     private long roundNanos;
     private long idleNanos;
+    private long alertedUntilNanos;
     private boolean working;
 
     /// @param onTrouble called while a running peer leaves large packets unanswered
-    TunnelChecker(Outbox echoes, PathFinder.Outbox probes, Runnable onTrouble, long nowNanos) {
+    TunnelChecker(EchoOutbox echoes, PathFinder.Outbox probes, Runnable onTrouble, long nowNanos) {
         this.echoes = echoes;
         this.probes = probes;
         this.onTrouble = onTrouble;
         this.roundNanos = nowNanos;
+        this.alertedUntilNanos = nowNanos;
         this.idleNanos = nowNanos + IDLE_NANOS;
     }
 
     /// Starts the checks that are due. All checks share their rounds, which saves wake-ups.
     void run(Collection<Peer> peers, long nowNanos) {
-        peers.forEach(peer -> peer.health().update(peer.endpoints().alive()));
+        peers.forEach(peer -> peer.health().update(peer.endpoints().alive(), nowNanos));
         if (roundNanos - nowNanos > 0) {
             return;
         }
@@ -141,18 +133,35 @@ final class TunnelChecker {
         echo(new Request(peer, check, round, Reply.SMALL), 0);
         Endpoint at = peer.path().current();
         if (at != null && !peer.path().isRelayed()) { // a relay forwards no probes
-            int length = round.isLate() ? ALERT_PROBE_LENGTH : Probe.LENGTH;
+            int length = round.isLate() ? ProbeLengths.ALERT : Probe.LENGTH;
             long counter = probes.send(peer, at, ProbeSocket.HOPS, length);
             pendingProbes.put(counter, new Request(peer, check, round, Reply.PROBE));
         }
     }
 
     private void echo(Request request, int size) {
-        pendingEchoes.put(echoes.echo(request.peer.id(), size, request.round.toAgent()), request);
-        ProbeSession session = request.peer.session();
+        pendingEchoes.put(send(request.peer, size, request.round.toAgent()), request);
+    }
+
+    private long send(Peer peer, int size, boolean toAgent) {
+        ProbeSession session = peer.session();
         if (session != null) {
             session.discount(size);
         }
+        return echoes.echo(peer.id(), size, toAgent);
+    }
+
+    /// Handles the peer's [ProbeLengths#ALERT]. The large packet shows the peer whether this
+    /// direction works, and starts a handshake if this node has lost the session.
+    void alerted(Peer peer, long nowNanos) {
+        alertedUntilNanos = nowNanos + ALERT_NANOS;
+        peer.health().request();
+        long _ = send(peer, peer.usefulSize(), false);
+    }
+
+    /// Whether a check at either end of a path needs the tunnel's current counters.
+    boolean isAlerted(long nowNanos) {
+        return alertedUntilNanos - nowNanos > 0;
     }
 
     /// Handles the reply to an echo request, and returns whether it has ended a check.
@@ -162,17 +171,25 @@ final class TunnelChecker {
     }
 
     /// Handles the reply to any probe.
-    void probeAnswered(Peer peer, long counter, long nowNanos) {
+    ///
+    /// @param length the length field of the reply
+    void probeAnswered(Peer peer, long counter, int length, long nowNanos) {
         Request request = pendingProbes.get(counter);
         if (request != null && request.peer.equals(peer)) {
             pendingProbes.remove(counter);
+            if (request.round.isLate()) {
+                alertedUntilNanos = nowNanos + ALERT_NANOS;
+                request.check.packetsCross(
+                        length == ProbeLengths.RECEIVING
+                                && peer.path().activity().isReceiving(nowNanos));
+            }
             boolean _ = answered(request, nowNanos);
         }
     }
 
     private boolean answered(Request request, long nowNanos) {
         PeerHealth health = request.peer.health();
-        health.update(request.peer.endpoints().alive());
+        health.update(request.peer.endpoints().alive(), nowNanos);
         if (!request.check.equals(health.check())) {
             return false;
         }

@@ -120,7 +120,10 @@ class AssessmentTest {
     PROBE_REPLY FILTERED | | | 1 | tunnel-filtered
     AGENT_REPLY LOSSY | | | 1 | packet-loss
     PING_REPLY PROBE_REPLY | | | 1 | firewall-drops-gossip
-    PROBE_REPLY STILL_SENDING SESSION | | | 1 | firewall-drops-gossip
+    PROBE_REPLY STILL_SENDING ECHOES_DROPPED | | | 1 | firewall-drops-gossip
+    AGENT_REPLY SMALL_ONLY | | | 1 | mtu-black-hole
+    AGENT_REPLY SMALL_ONLY OVER_WEBSOCKET | | | 1 | packet-loss
+    PROBE_REPLY STILL_SENDING FILTERED | | | 1 | tunnel-filtered
     PROBE_REPLY JOIN_PORT_OPEN | | | 1 | peer-unreachable
     BOTH_BEHIND_NAT | | healthy | 1 | no-relay
     BOTH_BEHIND_NAT | | | 1 | peer-unreachable

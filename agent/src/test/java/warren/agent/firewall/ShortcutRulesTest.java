@@ -149,6 +149,7 @@ class ShortcutRulesTest {
         packet.putShort((short) 700).putShort(any(random, PORTS).shortValue());
         packet.putShort(length).putShort((short) 0);
         packet.putInt(random.nextInt(3) == 0 ? Probe.MAGIC : 0x0400_0000);
+        packet.putInt(random.nextInt(3) == 0 ? Probe.MAGIC : 1);
         return packet.array();
     }
 

@@ -127,6 +127,15 @@ class ProbeSocketTest {
     }
 
     @Test
+    void disguisedProbesUseTheTunnelPortsToo() throws InterruptedException {
+        byte[] disguised = ByteBuffer.allocate(148).putInt(0x0100_0000).putInt(Probe.MAGIC).array();
+        a.send(Endpoint.of(IpAddress.parse("10.9.0.2"), PORT), disguised);
+        Received request = next(atB);
+        assertEquals(ByteBuffer.wrap(disguised), request.payload());
+        assertEquals(PORT, request.from().port());
+    }
+
+    @Test
     void tunnelDatagramsAreNotRedirected() throws IOException {
         try (DatagramSocket tunnelA = inside(lan.machine("c", 3), () -> new DatagramSocket(PORT))) {
             for (byte[] message : List.of(probe(60), new byte[] {4, 0, 0, 0})) {

@@ -135,9 +135,9 @@ class FilteredPathSimulationTest {
         return trials;
     }
 
-    private void assertReturnsToDirectPaths() {
+    private void assertReturnsToDirectPaths(int seconds) {
         internet.filter((_, _, _, _) -> false);
-        pass(660);
+        pass(seconds);
         for (SimulatedPaths peer : List.of(hub, member)) {
             assertFalse(filtered.path(peer).isIndirect(), describe(peer));
             assertNull(filtered.describe(peer).avoided(), describe(peer));
@@ -152,9 +152,9 @@ class FilteredPathSimulationTest {
         install(filter, hub, member);
         pass(30);
         assertEquals(0, assertTrafficFlows(120, member), describe(member));
-        assertEquals(2, assertTrafficFlows(900, hub), describe(hub));
+        assertEquals(2, assertTrafficFlows(1000, hub), describe(hub));
         assertEquals(filter.symptom(), filtered.describe(hub).avoided(), describe(hub));
-        assertReturnsToDirectPaths();
+        assertReturnsToDirectPaths(40);
     }
 
     @ParameterizedTest
@@ -166,7 +166,31 @@ class FilteredPathSimulationTest {
         pass(30);
         int trials = assertTrafficFlows(900, member);
         assertTrue(trials <= 5, describe(member));
-        assertReturnsToDirectPaths();
+        assertReturnsToDirectPaths(40);
+    }
+
+    @Test
+    void aFilterThatPassesDisguisedProbesCausesOnlyOneMoreTrial() {
+        cluster(true);
+        internet.seeThroughDisguises();
+        install(Filter.WIREGUARD, hub, member);
+        pass(30);
+        int trials = assertTrafficFlows(1020, hub);
+        assertTrue(trials <= 5, describe(hub));
+        assertReturnsToDirectPaths(660);
+    }
+
+    @Test
+    void aHostThatDropsEchoesKeepsItsDirectPaths() {
+        cluster(true);
+        pass(60);
+        filtered.dropEchoes();
+        assertEquals(1, assertTrafficFlows(300, hub), describe(hub));
+        for (SimulatedPaths peer : List.of(hub, member)) {
+            assertFalse(filtered.path(peer).isIndirect(), describe(peer));
+            assertEquals(
+                    TunnelHealth.ECHOES_DROPPED, peer.describe(filtered).health(), describe(peer));
+        }
     }
 
     @ParameterizedTest
@@ -187,6 +211,17 @@ class FilteredPathSimulationTest {
             assertTrue(filtered.reaches(peer), describe(peer));
             assertEquals(TunnelHealth.PRESUMED, filtered.describe(peer).health(), describe(peer));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OUTBOUND_WIREGUARD", "INBOUND_WIREGUARD"})
+    void aOneWayFilterIsNotTakenForAHostFirewall(Filter filter) {
+        cluster(false);
+        pass(60 + random.nextInt(10));
+        install(filter, hub, member);
+        pass(60);
+        assertFalse(history.toString().contains("ECHOES_DROPPED"), describe(hub));
+        assertEquals(TunnelHealth.FILTERED, hub.describe(filtered).health(), describe(hub));
     }
 
     @Test

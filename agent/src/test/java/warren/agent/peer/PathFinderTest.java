@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import warren.agent.map.LocalNat;
 import warren.agent.map.PathSnapshot;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
@@ -43,9 +44,12 @@ class PathFinderTest {
                         asked.put(counter, to);
                         return counter;
                     },
-                    (peer, _, _) -> {
-                        pinged.add(peer);
-                        return pinged.size() - 1;
+                    new NoEchoes() {
+                        @Override
+                        public long echo(NodeId peer, int size, boolean toAgent) {
+                            pinged.add(peer);
+                            return pinged.size() - 1;
+                        }
                     },
                     (_, _) -> {},
                     0);
@@ -86,21 +90,25 @@ class PathFinderTest {
             long _ = finder.run(nowNanos);
             for (int i = 0; i < pinged.size(); i++) {
                 if (spoiled || pinged.get(i).equals(OPEN)) {
-                    finder.echoed(i, nowNanos);
+                    finder.echoed(i, null, nowNanos);
                 }
             }
             for (; answers < asked.size(); answers++) {
                 Endpoint to = Objects.requireNonNull(asked.get(answers));
                 if (spoiled) {
-                    finder.answered(finder.peer(PEER), answers, OWN, seen, nowNanos);
+                    finder.answered(finder.peer(PEER), reply(answers), OWN, nowNanos);
                 }
                 if (to.address().equals(TUNNEL.address())) {
-                    finder.answered(finder.peer(OPEN), answers, to, seen, nowNanos);
+                    finder.answered(finder.peer(OPEN), reply(answers), to, nowNanos);
                 }
             }
             nowNanos += TimeUnit.MILLISECONDS.toNanos(50);
         }
         long _ = finder.run(nowNanos);
+    }
+
+    private Probe reply(long counter) {
+        return new Probe(Probe.LENGTH, counter, seen);
     }
 
     private void observe() {
@@ -180,7 +188,7 @@ class PathFinderTest {
         know(false);
         Endpoint elsewhere = endpoint("10.1.0.66", 51820);
         for (int i = 0; i < 20; i++) {
-            finder.answered(finder.peer(PEER), -1, elsewhere, seen, nowNanos);
+            finder.answered(finder.peer(PEER), reply(-1), elsewhere, nowNanos);
             pass(1);
             assertNotEquals(elsewhere, choices().get(PEER));
         }

@@ -10,7 +10,6 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -39,6 +38,13 @@ final class SimulatedInternet {
     }
 
     private Filter filter = (_, _, _, _) -> false;
+
+    private boolean seesThroughDisguises;
+
+    /// Makes the filter tell disguised probes from WireGuard's own packets.
+    void seeThroughDisguises() {
+        seesThroughDisguises = true;
+    }
 
     void filter(Filter next) {
         filter = next;
@@ -91,9 +97,10 @@ final class SimulatedInternet {
     }
 
     /// Sends a probe, whose bytes count.
-    void probe(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
-        probeBytes += HEADERS + Probe.LENGTH;
-        if (!filter.drops(from.address(), to.address(), false, Probe.LENGTH)) {
+    void probe(Endpoint from, Endpoint to, int length, Consumer<SimulatedPaths> receive) {
+        probeBytes += HEADERS + length;
+        boolean likeWireguard = DisguisedProbe.hasLength(length) && !seesThroughDisguises;
+        if (!filter.drops(from.address(), to.address(), likeWireguard, length)) {
             send(from, to, receive);
         }
     }

@@ -82,6 +82,7 @@ final class SimulatedPaths {
     private boolean gathering;
     private boolean entryPoint;
     private boolean listening;
+    private boolean dropsEchoes;
 
     SimulatedPaths(SimulatedInternet internet, int number, SimulatedNat nat, IpAddress outside) {
         this.internet = internet;
@@ -93,7 +94,15 @@ final class SimulatedPaths {
         this.reach = Topologies.member(id, List.of(own), List.of());
         this.finder =
                 new PathFinder(
-                        this::ask, this::echo, (entry, _) -> test(entry), internet.nowNanos());
+                        this::ask,
+                        new NoEchoes() {
+                            @Override
+                            public long echo(NodeId peer, int size, boolean toAgent) {
+                                return sendEcho(peer, size);
+                            }
+                        },
+                        (entry, _) -> test(entry),
+                        internet.nowNanos());
     }
 
     SimulatedNat nat() {
@@ -316,7 +325,12 @@ final class SimulatedPaths {
         return snapshot.paths().get(other.id);
     }
 
-    private long echo(NodeId peer, int size, boolean toAgent) {
+    /// Makes its firewall drop what the tunnel delivers to the host itself.
+    void dropEchoes() {
+        dropsEchoes = true;
+    }
+
+    private long sendEcho(NodeId peer, int size) {
         long number = counter++;
         echoBytes += size;
         link(peer).sent += size;
@@ -324,10 +338,16 @@ final class SimulatedPaths {
                 peer,
                 size,
                 node -> {
-                    node.link(id).sent += size;
-                    node.tunnel(id, size, _ -> runIf(finder.echoed(number, internet.nowNanos())));
+                    if (!node.dropsEchoes) {
+                        node.link(id).sent += size;
+                        node.tunnel(id, size, _ -> echoed(number));
+                    }
                 });
         return number;
+    }
+
+    private void echoed(long number) {
+        runIf(!dropsEchoes && finder.echoed(number, null, internet.nowNanos()));
     }
 
     private long ask(Peer peer, Endpoint to, int hops, int length) {
@@ -342,7 +362,7 @@ final class SimulatedPaths {
         }
         Endpoint from = router.out(to);
         if (hops == ProbeSocket.HOPS) { // others only open the NAT
-            internet.probe(from, to, node -> node.asked(this, number, length, from, to));
+            internet.probe(from, to, length, node -> node.asked(this, number, length, from, to));
         }
         return number;
     }
@@ -354,7 +374,13 @@ final class SimulatedPaths {
                 node -> {
                     node.probed(id, inside(), Probe.LENGTH);
                     node.tunnel(
-                            id, DATAGRAM, self -> self.answered(node, number, node.inside(), own));
+                            id,
+                            DATAGRAM,
+                            self ->
+                                    self.answered(
+                                            node,
+                                            new Probe(Probe.LENGTH, number, own),
+                                            node.inside()));
                 });
     }
 
@@ -373,22 +399,29 @@ final class SimulatedPaths {
         } else if (finder.peer(by.id) != null && finder.ignores(finder.peer(by.id), from)) {
             return;
         } else {
-            probed(by.id, from, length);
+            if (!DisguisedProbe.hasLength(length)) {
+                probed(by.id, from, length);
+            }
             Endpoint _ = router.out(from); // the answer opens the NAT
         }
+        Peer peer = finder.peer(by.id);
+        int size =
+                peer == null ? length : PathFinder.replyLength(peer, length, internet.nowNanos());
+        Probe reply = new Probe(size, number, from);
         if (Loopback.role(from) != null) {
-            carry(isRelay(at), from, (node, _) -> node.answered(this, number, at, from));
+            carry(isRelay(at), from, (node, _) -> node.answered(this, reply, at));
         } else {
-            internet.probe(at, from, node -> node.answered(this, number, at, from));
+            int sent = DisguisedProbe.hasLength(length) ? length : Probe.LENGTH;
+            internet.probe(at, from, sent, node -> node.answered(this, reply, at));
         }
     }
 
-    private void answered(SimulatedPaths by, long number, Endpoint from, Endpoint seen) {
+    private void answered(SimulatedPaths by, Probe reply, Endpoint from) {
         Peer peer = finder.peer(by.id);
         runIf(
                 peer != null
                         && !finder.ignores(peer, from)
-                        && finder.answered(peer, number, from, seen, internet.nowNanos()));
+                        && finder.answered(peer, reply, from, internet.nowNanos()));
     }
 
     private void probed(NodeId by, Endpoint from, int length) {
@@ -434,7 +467,7 @@ final class SimulatedPaths {
                 (node, from) -> {
                     if (isRelay(to)) {
                         node.forward(this, peer, from, session, size, receive);
-                    } else if (node.id.equals(peer) && node.hear(id, from, session)) {
+                    } else if (node.id.equals(peer) && node.hear(id, from, session, size)) {
                         receive.accept(node);
                     }
                 };
@@ -459,7 +492,7 @@ final class SimulatedPaths {
         }
         BiConsumer<SimulatedPaths, Endpoint> arrive =
                 (node, relay) -> {
-                    if (node.hear(sender.id, relay, session)) {
+                    if (node.hear(sender.id, relay, session, size)) {
                         receive.accept(node);
                     }
                 };
@@ -473,7 +506,7 @@ final class SimulatedPaths {
 
     /// Returns whether the packet is valid. A sender whose session is gone starts another after 15
     /// s.
-    private boolean hear(NodeId peer, Endpoint from, long sessionNanos) {
+    private boolean hear(NodeId peer, Endpoint from, long sessionNanos, int size) {
         Link link = link(peer);
         if (sessionNanos < link.sessionNanos
                 && internet.nowNanos() - link.sessionNanos < 15 * SECOND) {
@@ -483,7 +516,7 @@ final class SimulatedPaths {
         if (!from.equals(link.left) || internet.nowNanos() - link.leftNanos >= SECOND) {
             link.at = from;
         }
-        link.received += DATAGRAM;
+        link.received += Math.max(size, DATAGRAM);
         link.heardNanos = internet.nowNanos();
         return true;
     }

@@ -44,7 +44,7 @@ class TunnelPeersTest {
 
     private boolean holdsEndpoints = true;
     private final PathFinder finder =
-            new PathFinder((_, _, _, _) -> -1, (_, _, _) -> -1, (_, _) -> {}, 0);
+            new PathFinder((_, _, _, _) -> -1, new NoEchoes(), (_, _) -> {}, 0);
 
     private record Wanted(
             PublicKey key,

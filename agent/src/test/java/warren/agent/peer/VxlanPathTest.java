@@ -33,6 +33,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.probe.Probe;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.net.Endpoint;
@@ -43,7 +44,7 @@ import warren.net.PresharedKey;
 
 /// When a peer is reached by VXLAN.
 class VxlanPathTest {
-    private static final long LATER = TimeUnit.SECONDS.toNanos(4);
+    private static final long LATER = TimeUnit.SECONDS.toNanos(6);
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
 
     private final FakeKernel kernel = new FakeKernel();
@@ -56,7 +57,7 @@ class VxlanPathTest {
                         probed.add(to);
                         return probed.size() - 1;
                     },
-                    (_, _, _) -> -1,
+                    new NoEchoes(),
                     (_, _) -> {},
                     0);
     private final Map<NodeId, PeerState> device = new HashMap<>();
@@ -92,7 +93,7 @@ class VxlanPathTest {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2", "192.0.2.2");
         hear(peer, "10.0.0.2");
         assertInstanceOf(
-                SelectedPath.Direct.class, selected(peer, LATER / 2), "it may not know yet");
+                SelectedPath.Direct.class, selected(peer, LATER / 3), "it may not know yet");
         assertEquals(IpAddress.parse("10.0.0.2"), map(peer).vxlanSender(peer.record()));
     }
 
@@ -182,9 +183,8 @@ class VxlanPathTest {
                 if (open && probed.get(i).port() == VxlanDevice.PORT) {
                     finder.answered(
                             finder.peer(peer.id()),
-                            i,
+                            new Probe(0, i, Endpoint.of(IpAddress.parse("10.0.0.1"), 1)),
                             probed.get(i),
-                            Endpoint.of(IpAddress.parse("10.0.0.1"), 1),
                             nowNanos);
                 }
             }

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.TunnelHealth;
+import warren.agent.peer.TunnelCheck.Reply;
+import warren.agent.peer.TunnelCheck.Round;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// Decides whether container traffic to one peer uses VXLAN. Pure: time is a parameter.
+///
+/// Probes to the peer's VXLAN port open the path. It stays open while it passes its [TunnelCheck]s,
+/// which ping the peer's own overlay address and so take the same route as container traffic. Some
+/// hosts drop such pings even when they arrive by WireGuard. Their checks use probes instead.
+final class VxlanPath {
+    /// The time between attempts to open the path, and for the routes to follow afterwards.
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// How long attempts are frequent. After that, the path is reported as blocked.
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(16);
+
+    /// An attempt needs this many replies in a row, which a path with heavy loss does not deliver.
+    private static final int PROBES = 8;
+
+    /// After this many successful attempts without a reply to a ping, the peer is taken to drop
+    /// pings.
+    private static final int ATTEMPTS_WITHOUT_PING = 3;
+
+    /// Each `onReply` takes the time of the reply.
+    interface Outbox {
+        void probe(Endpoint to, LongConsumer onReply);
+
+        /// @param size the length of the IP packet; 0 for the shortest
+        void ping(IpAddress to, int size, LongConsumer onReply);
+
+        /// Asks the peer's agent for the peer's own IPv6 address in the overlay network.
+        void askAddress(Consumer<IpAddress> onReply);
+
+        /// Sends a [ProbeLengths#ALERT].
+        void alert();
+    }
+
+    private final Endpoint endpoint;
+    private final FailedEndpoints failed = new FailedEndpoints();
+
+    private boolean open;
+    private int successfulAttempts;
+    private @Nullable TunnelCheck check;
+    private boolean trial;
+
+    /// The peer's overlay address, once it has answered a ping.
+    private @Nullable IpAddress pinged;
+
+    private boolean requested;
+    private boolean peerRetries;
+    private boolean changed;
+    private long dueNanos;
+    private long testedNanos;
+
+    /// When the path last worked. The start and a backoff count too, because nothing is sent then.
+    private long workedNanos;
+
+    VxlanPath(IpAddress address, long startNanos) {
+        this.endpoint = Endpoint.of(address, VxlanDevice.PORT);
+        this.dueNanos = startNanos;
+        this.testedNanos = startNanos;
+        this.workedNanos = startNanos;
+    }
+
+    IpAddress address() {
+        return endpoint.address();
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    boolean isBlocked(long nowNanos) {
+        return failed.confirmed(nowNanos) != null || (!open && hasTimedOut(nowNanos));
+    }
+
+    private boolean hasTimedOut(long nowNanos) {
+        return nowNanos - workedNanos > TIMEOUT_NANOS;
+    }
+
+    /// When the last check or attempt began, or was requested.
+    long testedNanos() {
+        return testedNanos;
+    }
+
+    /// Asks for a check if the path is open, and otherwise for an attempt to open it.
+    void request(long nowNanos) {
+        requested = check == null;
+        testedNanos = nowNanos;
+    }
+
+    /// Notes the peer's probe to this node's VXLAN port, and joins the peer's retry. Both
+    /// directions
+    /// must be open at once where a strict reverse path filter drops the pings otherwise.
+    void probed(long nowNanos) {
+        if (!open && failed.mayTry(endpoint, true, nowNanos)) {
+            peerRetries = true;
+            requested = true;
+        }
+    }
+
+    /// Whether the path has failed or recovered since the last call.
+    boolean takeChange() {
+        boolean before = changed;
+        changed = false;
+        return before;
+    }
+
+    /// Sends one round, and returns whether another round should follow soon.
+    ///
+    /// @param tunnelWorks whether WireGuard carries the traffic while this path is closed
+    boolean run(Outbox outbox, int usefulSize, boolean tunnelWorks, long nowNanos) {
+        if (open && check == null && requested && dueNanos - nowNanos <= 0) {
+            requested = false;
+            trial = tunnelWorks && failed.contains(endpoint);
+            check = new TunnelCheck(trial, false);
+        }
+        if (check != null) {
+            advance(check, outbox, usefulSize, nowNanos);
+            return true;
+        }
+        return open ? requested : tryToOpen(outbox, tunnelWorks, nowNanos);
+    }
+
+    private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, long nowNanos) {
+        boolean _ = failed.takeRetry(nowNanos);
+        if (!failed.mayTry(endpoint, peerRetries || !tunnelWorks, nowNanos)) {
+            workedNanos = nowNanos;
+            return false;
+        }
+        boolean wanted = requested || !hasTimedOut(nowNanos);
+        if (wanted && dueNanos - nowNanos <= 0) {
+            requested = false;
+            dueNanos = nowNanos + STEP_NANOS;
+            testPings(outbox);
+            sendProbes(outbox, PROBES);
+        }
+        return wanted;
+    }
+
+    /// Finds out whether the peer answers pings to its overlay address.
+    private void testPings(Outbox outbox) {
+        if (pinged == null) {
+            outbox.askAddress(
+                    address ->
+                            outbox.ping(
+                                    address,
+                                    0,
+                                    nowNanos -> {
+                                        pinged = address;
+                                        openIfReady(nowNanos);
+                                    }));
+        }
+    }
+
+    private void sendProbes(Outbox outbox, int count) {
+        outbox.probe(
+                endpoint,
+                nowNanos -> {
+                    if (count > 1) {
+                        sendProbes(outbox, count - 1);
+                    } else if (!open) {
+                        changed |= hasTimedOut(nowNanos);
+                        workedNanos = nowNanos;
+                        successfulAttempts++;
+                        openIfReady(nowNanos);
+                    }
+                });
+    }
+
+    private void openIfReady(long nowNanos) {
+        if (!open && successfulAttempts >= (pinged == null ? ATTEMPTS_WITHOUT_PING : 1)) {
+            open = true;
+            requested = true;
+            dueNanos = nowNanos + STEP_NANOS;
+        }
+    }
+
+    private void advance(TunnelCheck running, Outbox outbox, int usefulSize, long nowNanos) {
+        TunnelHealth failure = running.failure();
+        if (failure != null) {
+            close(failure, nowNanos);
+            return;
+        }
+        Round round = running.next();
+        IpAddress address = pinged;
+        for (int i = 0; i < round.large(); i++) {
+            if (address == null) {
+                outbox.probe(endpoint, onReply(running, round, Reply.LARGE));
+            } else {
+                outbox.ping(address, usefulSize, onReply(running, round, Reply.LARGE));
+            }
+        }
+        if (!round.diagnoses()) {
+            testPings(outbox);
+        } else if (address != null) {
+            outbox.ping(address, 0, onReply(running, round, Reply.SMALL));
+            outbox.probe(endpoint, onReply(running, round, Reply.PROBE));
+        }
+        if (round.isLate()) {
+            outbox.alert();
+        }
+    }
+
+    private LongConsumer onReply(TunnelCheck running, Round round, Reply reply) {
+        return nowNanos -> {
+            if (running.equals(check) && running.answered(round, reply)) {
+                check = null;
+                workedNanos = nowNanos;
+                failed.passed(endpoint);
+            }
+        };
+    }
+
+    /// Only a fault that probes cannot detect needs a backoff.
+    private void close(TunnelHealth reason, long nowNanos) {
+        if (reason == TunnelHealth.FILTERED || reason == TunnelHealth.SMALL_ONLY) {
+            failed.failed(endpoint, reason, trial, nowNanos);
+        }
+        changed |= !trial;
+        open = false;
+        check = null;
+        successfulAttempts = 0;
+        pinged = null; // the peer may have a new address or firewall
+        peerRetries = false;
+    }
+}

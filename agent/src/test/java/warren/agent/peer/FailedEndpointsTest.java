@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.map.TunnelHealth.FILTERED;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+class FailedEndpointsTest {
+    private static final Endpoint IPV4 = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
+    private static final Endpoint IPV6 = Endpoint.of(IpAddress.parse("2001:db8::1"), 51820);
+
+    private final FailedEndpoints failed = new FailedEndpoints();
+
+    private static long at(int seconds) {
+        return TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    @Test
+    void endpointsShareOneBackoffAndTakeTurns() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        assertFalse(failed.mayTry(IPV6, false, at(14)));
+        assertTrue(failed.mayTry(IPV6, true, at(1)), "nothing works");
+        assertTrue(failed.mayTry(IPV6, false, at(15)));
+        assertTrue(failed.failedEarlier(IPV6, IPV4));
+        assertNull(failed.confirmed(at(15)));
+
+        failed.failed(IPV6, FILTERED, true, at(20));
+        assertFalse(failed.mayTry(IPV4, false, at(139)));
+        assertTrue(failed.mayTry(IPV4, false, at(140)));
+        assertTrue(failed.failedEarlier(IPV4, IPV6));
+        assertFalse(failed.failedEarlier(IPV6, IPV4));
+        assertEquals(FILTERED, failed.confirmed(at(139)));
+    }
+
+    @Test
+    void theEndpointWhoseFilterIsGoneIsRetriedFirst() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.failed(IPV6, FILTERED, true, at(20));
+        failed.filterGone(IPV6);
+        assertTrue(failed.takeRetry(at(35)));
+        assertTrue(failed.mayTry(IPV6, false, at(35)));
+        assertFalse(failed.mayTry(IPV4, false, at(35)));
+    }
+
+    @Test
+    void oldFailuresAreForgotten() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.failed(IPV4, FILTERED, true, at(20));
+        assertFalse(failed.takeRetry(at(1000)));
+        failed.failed(IPV4, FILTERED, false, at(1000));
+        assertTrue(failed.mayTry(IPV4, false, at(1015)));
+    }
+}
