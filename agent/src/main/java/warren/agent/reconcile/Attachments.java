@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.container.AccessRule;
@@ -25,6 +26,7 @@ import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ContainerNetwork;
@@ -212,9 +214,16 @@ public final class Attachments {
         return null;
     }
 
-    /// Whether the tunnel has started, which attaching needs.
+    /// Whether the tunnel has started, which attaching needs. While another program holds the
+    /// tunnel's port or interface, no pass gets as far as a container's link.
     public boolean isReady() {
-        return map.get().mtu() != 0;
+        List<Finding> problems = reconciler.problems();
+        return map.get().mtu() != 0
+                && Stream.of(
+                                ProblemCode.TUNNEL_PORT_IN_USE,
+                                ProblemCode.INTERFACE_IN_USE,
+                                ProblemCode.TUN_UNAVAILABLE)
+                        .noneMatch(code -> code.isIn(problems));
     }
 
     /// Refuses until the tunnel is up.

@@ -363,6 +363,7 @@ public final class Reconciler {
         gateway.completeRevocation();
         containers.serveDns();
         status.report(found);
+        paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));
         schedule.fullPassEnded(
                 found.isEmpty(),
                 isWaiting() || fastPath.isWaiting() || gateway.isWaiting(),

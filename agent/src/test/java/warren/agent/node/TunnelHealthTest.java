@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.PeerStatus;
+import warren.control.RefusedException;
 import warren.control.WhyRequest;
 
 /// What two whole agents report when an agent and its tunnel do not fail together.
@@ -93,6 +95,30 @@ class TunnelHealthTest {
         pass(1);
         assertEquals(List.of(), a.daemon().node().secret().waiting());
         assertTrue(a.host().tunnel().agreesWith(b.host().tunnel()));
+    }
+
+    @Test
+    void attachIsRefusedWhileTheTunnelsPortIsTaken() throws IOException {
+        a.powerOff();
+        a.host().tunnel().remove();
+        a.host().tunnel().takePort();
+        a.restart();
+        pass(5);
+        String refusal = assertThrows(RefusedException.class, a::attach).getMessage();
+        assertTrue(refusal.contains("perl uses UDP 51820"), refusal);
+
+        a.host().tunnel().refuse(null);
+        a.attach();
+        pass(30);
+        assertEquals(List.of(), problems());
+    }
+
+    @Test
+    void aPeerWhoseTunnelHasLostItsPortIsNotTakenForFiltered() throws IOException {
+        b.host().tunnel().takePort();
+        agents.network().filterTunnels(0);
+        pass(90);
+        assertEquals(List.of("udp-blocked"), problems());
     }
 
     @Test

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.Endpoint;
@@ -69,7 +71,7 @@ public final class FakeTunnel implements Tunnel {
     private final List<PrivateKey> keyCopies = new ArrayList<>();
     private @Nullable PrivateKey privateKey;
     private @Nullable PublicKey publicKey;
-    private @Nullable String refusal;
+    private @Nullable IOException refusal;
     private int listenPort;
     private String name = "wg0";
     private boolean running;
@@ -98,7 +100,14 @@ public final class FakeTunnel implements Tunnel {
 
     /// Makes it reject all changes from now on, or accept them again.
     public void refuse(@Nullable String reason) {
-        refusal = reason;
+        refusal = reason == null ? null : new IOException(reason);
+    }
+
+    /// Refuses all changes as if another program held the port.
+    public void takePort() {
+        refusal =
+                new ProblemException(
+                        ProblemCode.TUNNEL_PORT_IN_USE.of("perl uses UDP 51820", "stop it"), null);
     }
 
     public int changes() {
@@ -179,7 +188,7 @@ public final class FakeTunnel implements Tunnel {
     public void apply(DeviceConfig change) throws IOException {
         requireRunning();
         if (refusal != null) {
-            throw new IOException(refusal);
+            throw refusal;
         }
         changes++;
         if (change.privateKey() != null) {
