@@ -63,7 +63,7 @@ final class ArchitectureTest {
             agent.tunnel may use problem process kernel store
             agent.migration may use store container
             agent.dns may use problem kernel firewall container
-            agent.port may use config kernel dns
+            agent.port may use config kernel dns host
             agent.host may use dns process kernel firewall fastpath container tunnel
             agent.member may use problem store host
             agent.invitation may use problem api host store member

@@ -39,7 +39,7 @@ final class JoinPortCheck {
     /// Makes the failures that prove nothing inconclusive.
     ///
     /// @param restricted whether this node or the members that were asked are in a restricted
-    /// network
+    ///     network
     static List<Step> interpret(String self, List<Step> attempts, boolean restricted) {
         boolean open = attempts.stream().anyMatch(it -> it.state() == Step.State.GOOD);
         if (!open && !restricted) {

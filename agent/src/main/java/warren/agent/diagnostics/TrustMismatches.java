@@ -55,7 +55,7 @@ public final class TrustMismatches {
                 : ProblemCode.VXLAN_BLOCKED.of(
                         "UDP 4789 to "
                                 + names
-                                + " is blocked, so traffic uses WireGuard although the LAN is trusted",
+                                + " is blocked or filtered, so traffic uses WireGuard although the LAN is trusted",
                         "open the port there, and allow VXLAN in any firewall between the nodes");
     }
 

@@ -37,7 +37,8 @@ public final class LinuxDnsListeners implements DnsListeners {
     /// because conntrack keeps redirecting their open flows here. Written under `this`.
     private volatile @Nullable DnsListener fallback;
 
-    private volatile @Nullable String deviceProblem;
+    /// Why devices are served at neither port; empty if they are.
+    private volatile List<Failure> deviceFailures = List.of();
 
     public LinuxDnsListeners(DnsHandler handler, RandomGenerator random) throws IOException {
         this.shared = new DnsListener.Shared(SocketPoller.start(), handler);
@@ -56,7 +57,7 @@ public final class LinuxDnsListeners implements DnsListeners {
             closeFallback();
         }
         boolean served = fallback != null || onHost.containsKey(NodeNetwork.GATEWAY_IPV4);
-        deviceProblem = devices && !served ? openFallback() : null;
+        deviceFailures = devices && !served ? openFallback() : List.of();
     }
 
     /// Searching for the port's holder is slow, so it waits until the failure is reported.
@@ -68,15 +69,15 @@ public final class LinuxDnsListeners implements DnsListeners {
 
     /// Port 53 is preferred, because operators have opened that port in their firewalls.
     ///
-    /// @return why neither port can be used; null on success
-    private @Nullable String openFallback() {
+    /// @return why neither port can be used; empty on success
+    private List<Failure> openFallback() {
         try {
             fallback = open(NodeNetwork.GATEWAY_IPV4, HOST_PORT, upstream);
-            return null;
+            return List.of();
         } catch (IOException e) {
-            return Objects.requireNonNull(hostProblems.get(NodeNetwork.GATEWAY_IPV4)).explain()
-                    + ", and "
-                    + new Failure(e, NodeNetwork.GATEWAY_IPV4, HOST_PORT).explain();
+            return List.of(
+                    Objects.requireNonNull(hostProblems.get(NodeNetwork.GATEWAY_IPV4)),
+                    new Failure(e, NodeNetwork.GATEWAY_IPV4, HOST_PORT));
         }
     }
 
@@ -132,7 +133,8 @@ public final class LinuxDnsListeners implements DnsListeners {
 
     @Override
     public @Nullable String deviceProblem() {
-        return deviceProblem;
+        List<String> causes = deviceFailures.stream().map(Failure::explain).toList();
+        return causes.isEmpty() ? null : String.join(", and ", causes);
     }
 
     @Override

@@ -144,7 +144,11 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             task.run();
         }
         subscription.maintain(nowNanos);
-        if (!subscription.isConnected() || !attachments.isReady()) { // recovery tries only once
+        if (!subscription.isConnected() || !attachments.hasStarted()) {
+            return nowNanos + DockerSubscription.RETRY_NANOS;
+        }
+        if (!attachments.isReady()) { // recovery tries only once, so it has to wait
+            boolean _ = publishNames();
             return nowNanos + DockerSubscription.RETRY_NANOS;
         }
         if (consistent) {

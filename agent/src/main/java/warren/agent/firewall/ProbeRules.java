@@ -27,6 +27,7 @@ final class ProbeRules {
 
     private static final String DISGUISED = "%s %#x".formatted(NEXT_BYTES, Probe.MAGIC);
 
+    /// Keep each field at 32 bits: before 1.1.0, nft wrongly merges narrower adjacent `!=` matches.
     static final String NO_PROBE =
             "%1$s != %3$#x %2$s != %3$#x".formatted(FIRST_BYTES, NEXT_BYTES, Probe.MAGIC);
 

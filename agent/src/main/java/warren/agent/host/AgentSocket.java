@@ -10,7 +10,7 @@ import warren.net.IpAddress;
 /// The UDP socket on which agents exchange requests inside the tunnel. The tunnel authenticates the
 /// source address, and only root can bind the port. Thread-safe.
 public final class AgentSocket implements AutoCloseable {
-    private static final int PORT = 822;
+    public static final int PORT = 822;
 
     private final List<GossipSocket.Receiver> receivers = new CopyOnWriteArrayList<>();
     private final OverlaySocket socket;

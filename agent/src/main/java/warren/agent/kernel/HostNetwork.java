@@ -61,9 +61,8 @@ public final class HostNetwork {
     /// links with a default route first, IPv4 before IPv6.
     ///
     /// Temporary IPv6 addresses (RFC 8981) come last, because they expire within days, and the
-    /// first
-    /// suitable address goes into devices' files and an entry point's URL. They are still listed
-    /// because the host sends from them, so peers need them to pass a stateful firewall.
+    /// first suitable address goes into devices' files and an entry point's URL. They are still
+    /// listed because the host sends from them, so peers need them to pass a stateful firewall.
     public List<IpAddress> ownAddresses() {
         return ownAddresses;
     }

@@ -30,8 +30,7 @@ public record PathSnapshot(Map<NodeId, Path> paths, List<NodeId> relays, @Nullab
     /// @param vxlanBlocked whether VXLAN probes to the peer go unanswered
     /// @param answering the endpoints that have answered since the path was last lost
     /// @param newSession whether the switch must start a handshake, which a filter may drop
-    /// although
-    ///     it passes data
+    ///     although it passes data
     /// @param avoided why a better path that answers probes is not used; null if there is none
     public record Path(
             SelectedPath selected,

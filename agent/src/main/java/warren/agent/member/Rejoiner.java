@@ -154,8 +154,7 @@ public final class Rejoiner {
     }
 
     /// Gives the member the record that lists the secret just received. Until it has that record,
-    /// the
-    /// two derive different preshared keys, so the record cannot travel through the tunnel.
+    /// the two derive different preshared keys, so the record cannot travel through the tunnel.
     private void presentNewSecret(JoinAddress address) {
         try {
             join(address, gossip.keyring().secrets());

@@ -60,8 +60,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
     }
 
     /// What else Warren uses the port for; null if nothing. Any host counts, because a DNS name or
-    /// a
-    /// NAT's address may lead to this node.
+    /// a NAT's address may lead to this node.
     private static @Nullable String otherUse(HostPort address, NetworkMap map, AgentConfig config) {
         int port = address.port();
         Endpoint webSocket = config.services().webSocket();

@@ -341,7 +341,11 @@ final class PathFinder {
     private boolean renew(long nowNanos) {
         boolean any = false;
         for (Peer peer : peers.values()) {
-            any |= peer.renew(nowNanos);
+            Peer.Summary before = peer.summary();
+            if (peer.renew(nowNanos)) {
+                PathLog.changed(peer, before);
+                any = true;
+            }
         }
         return any;
     }

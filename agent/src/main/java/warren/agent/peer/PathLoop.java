@@ -221,8 +221,7 @@ public final class PathLoop {
     }
 
     /// While another program holds the tunnel's port, probes to that port are ignored. A reply
-    /// would
-    /// make peers conclude that something between the nodes filters WireGuard.
+    /// would make peers conclude that something between the nodes filters WireGuard.
     public void setPortTaken(boolean taken) {
         portTaken = taken;
     }

@@ -117,9 +117,7 @@ final class Peer {
     /// not run on indirect paths.
     int usefulSize() {
         PeerPath.Kind kind = path.kind();
-        return kind != null && !kind.isDirectUdp()
-                ? HostNetwork.MIN_MTU
-                : Math.min(TunnelCheck.USEFUL_SIZE, selected().mtu());
+        return kind != null && !kind.isDirectUdp() ? HostNetwork.MIN_MTU : TunnelCheck.USEFUL_SIZE;
     }
 
     PeerEndpoints endpoints() {

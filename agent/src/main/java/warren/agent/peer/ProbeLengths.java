@@ -10,7 +10,7 @@ final class ProbeLengths {
     /// nothing to send would not notice the fault, nor register with a relay.
     static final int ALERT = Probe.LENGTH + 1;
 
-    /// In the reply to an [#ALERT]: large tunnel packets from the requesting node are arriving.
+    /// In the reply to an [#ALERT]: the tunnel is receiving data from the requesting node.
     static final int RECEIVING = Probe.LENGTH + 2;
 
     /// A [DisguisedProbe] that resembles a handshake initiation.

@@ -92,7 +92,7 @@ final class TunnelCheck {
         packetsCross = false;
     }
 
-    /// Notes whether the tunnels' counters at both ends show large packets arriving right now.
+    /// Notes whether the tunnels' counters at both ends show data arriving right now.
     void packetsCross(boolean crossing) {
         packetsCross = crossing;
     }

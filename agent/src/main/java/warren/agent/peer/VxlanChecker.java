@@ -58,8 +58,8 @@ final class VxlanChecker {
         hasPaths = !peers.isEmpty();
         working = false;
         for (Peer peer : peers) {
-            boolean tunnelWorks = !peer.health().health().isFailure();
-            working |= path(peer).run(new Sender(peer), peer.usefulSize(), tunnelWorks, nowNanos);
+            boolean tunnelWorks = peer.endpoints().alive() && !peer.health().health().isFailure();
+            working |= path(peer).run(new Sender(peer), tunnelWorks, nowNanos);
         }
         if (working) {
             roundNanos = nowNanos + TunnelCheck.ROUND_NANOS;
@@ -137,10 +137,8 @@ final class VxlanChecker {
 
         @Override
         public void probe(Endpoint to, LongConsumer onReply) {
-            // A link with a very small MTU cannot carry the usual size.
-            int excess = Math.max(0, TunnelCheck.USEFUL_SIZE - peer.usefulSize());
             pendingProbes.put(
-                    probes.send(peer, to, ProbeSocket.HOPS, ProbeLengths.VXLAN - excess),
+                    probes.send(peer, to, ProbeSocket.HOPS, ProbeLengths.VXLAN),
                     new PendingProbe(peer, onReply));
         }
 

@@ -27,9 +27,10 @@ final class VxlanPath {
     /// An attempt needs this many replies in a row, which a path with heavy loss does not deliver.
     private static final int PROBES = 8;
 
-    /// After this many successful attempts without a reply to a ping, the peer is taken to drop
-    /// pings.
-    private static final int ATTEMPTS_WITHOUT_PING = 3;
+    /// After this many pings through WireGuard without a reply, one per step, the peer is taken to
+    /// drop pings. That outlasts a failing check of the peer, during which its replies go by VXLAN
+    /// and may be lost.
+    private static final int PINGS = 10;
 
     /// Each `onReply` takes the time of the reply.
     interface Outbox {
@@ -49,12 +50,14 @@ final class VxlanPath {
     private final FailedEndpoints failed = new FailedEndpoints();
 
     private boolean open;
-    private int successfulAttempts;
     private @Nullable TunnelCheck check;
     private boolean trial;
 
-    /// The peer's overlay address, once it has answered a ping.
+    /// The peer's overlay address; null unless the peer answers pings to it.
     private @Nullable IpAddress pinged;
+
+    /// How many more pings may test that while the path is closed.
+    private int pingsLeft = PINGS;
 
     private boolean requested;
     private boolean peerRetries;
@@ -62,7 +65,7 @@ final class VxlanPath {
     private long dueNanos;
     private long testedNanos;
 
-    /// When the path last worked. The start and a backoff count too, because nothing is sent then.
+    /// When the path last worked. Any time in which no probe may be sent counts too.
     private long workedNanos;
 
     VxlanPath(IpAddress address, long startNanos) {
@@ -100,8 +103,8 @@ final class VxlanPath {
     }
 
     /// Notes the peer's probe to this node's VXLAN port, and joins the peer's retry. Both
-    /// directions
-    /// must be open at once where a strict reverse path filter drops the pings otherwise.
+    /// directions must be open at once where a strict reverse path filter drops the pings
+    /// otherwise.
     void probed(long nowNanos) {
         if (!open && failed.mayTry(endpoint, true, nowNanos)) {
             peerRetries = true;
@@ -118,15 +121,15 @@ final class VxlanPath {
 
     /// Sends one round, and returns whether another round should follow soon.
     ///
-    /// @param tunnelWorks whether WireGuard carries the traffic while this path is closed
-    boolean run(Outbox outbox, int usefulSize, boolean tunnelWorks, long nowNanos) {
+    /// @param tunnelWorks whether WireGuard reaches the peer and its agent
+    boolean run(Outbox outbox, boolean tunnelWorks, long nowNanos) {
         if (open && check == null && requested && dueNanos - nowNanos <= 0) {
             requested = false;
             trial = tunnelWorks && failed.contains(endpoint);
             check = new TunnelCheck(trial, false);
         }
         if (check != null) {
-            advance(check, outbox, usefulSize, nowNanos);
+            advance(check, outbox, nowNanos);
             return true;
         }
         return open ? requested : tryToOpen(outbox, tunnelWorks, nowNanos);
@@ -134,15 +137,22 @@ final class VxlanPath {
 
     private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, long nowNanos) {
         boolean _ = failed.takeRetry(nowNanos);
-        if (!failed.mayTry(endpoint, peerRetries || !tunnelWorks, nowNanos)) {
+        boolean due = dueNanos - nowNanos <= 0;
+        boolean pinging = pingsLeft > 0 && tunnelWorks;
+        if (pinging && due) {
+            dueNanos = nowNanos + STEP_NANOS;
+            pinged = --pingsLeft == 0 ? null : pinged;
+            testPings(outbox);
+        }
+        boolean undecided = pinging || (pingsLeft > 0 && pinged == null);
+        if (undecided || !failed.mayTry(endpoint, peerRetries || !tunnelWorks, nowNanos)) {
             workedNanos = nowNanos;
-            return false;
+            return pinging;
         }
         boolean wanted = requested || !hasTimedOut(nowNanos);
-        if (wanted && dueNanos - nowNanos <= 0) {
+        if (wanted && due) {
             requested = false;
             dueNanos = nowNanos + STEP_NANOS;
-            testPings(outbox);
             sendProbes(outbox, PROBES);
         }
         return wanted;
@@ -150,17 +160,16 @@ final class VxlanPath {
 
     /// Finds out whether the peer answers pings to its overlay address.
     private void testPings(Outbox outbox) {
-        if (pinged == null) {
-            outbox.askAddress(
-                    address ->
-                            outbox.ping(
-                                    address,
-                                    0,
-                                    nowNanos -> {
-                                        pinged = address;
-                                        openIfReady(nowNanos);
-                                    }));
-        }
+        outbox.askAddress(
+                address ->
+                        outbox.ping(
+                                address,
+                                0,
+                                nowNanos -> {
+                                    pinged = address;
+                                    pingsLeft = 0;
+                                    dueNanos = open ? dueNanos : nowNanos;
+                                }));
     }
 
     private void sendProbes(Outbox outbox, int count) {
@@ -172,21 +181,14 @@ final class VxlanPath {
                     } else if (!open) {
                         changed |= hasTimedOut(nowNanos);
                         workedNanos = nowNanos;
-                        successfulAttempts++;
-                        openIfReady(nowNanos);
+                        open = true;
+                        requested = true;
+                        dueNanos = nowNanos + STEP_NANOS;
                     }
                 });
     }
 
-    private void openIfReady(long nowNanos) {
-        if (!open && successfulAttempts >= (pinged == null ? ATTEMPTS_WITHOUT_PING : 1)) {
-            open = true;
-            requested = true;
-            dueNanos = nowNanos + STEP_NANOS;
-        }
-    }
-
-    private void advance(TunnelCheck running, Outbox outbox, int usefulSize, long nowNanos) {
+    private void advance(TunnelCheck running, Outbox outbox, long nowNanos) {
         TunnelHealth failure = running.failure();
         if (failure != null) {
             close(failure, nowNanos);
@@ -198,12 +200,12 @@ final class VxlanPath {
             if (address == null) {
                 outbox.probe(endpoint, onReply(running, round, Reply.LARGE));
             } else {
-                outbox.ping(address, usefulSize, onReply(running, round, Reply.LARGE));
+                outbox.ping(address, TunnelCheck.USEFUL_SIZE, onReply(running, round, Reply.LARGE));
             }
         }
-        if (!round.diagnoses()) {
+        if (address == null && !round.diagnoses()) {
             testPings(outbox);
-        } else if (address != null) {
+        } else if (address != null && round.diagnoses()) {
             outbox.ping(address, 0, onReply(running, round, Reply.SMALL));
             outbox.probe(endpoint, onReply(running, round, Reply.PROBE));
         }
@@ -230,8 +232,7 @@ final class VxlanPath {
         changed |= !trial;
         open = false;
         check = null;
-        successfulAttempts = 0;
-        pinged = null; // the peer may have a new address or firewall
+        pingsLeft = PINGS; // the peer may have a new address or firewall
         peerRetries = false;
     }
 }

@@ -10,15 +10,21 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.ServiceSettings;
 import warren.agent.dns.LinuxDnsListeners;
+import warren.agent.host.AgentSocket;
 import warren.agent.kernel.VxlanDevice;
+import warren.cluster.gossip.Gossip;
 import warren.net.Endpoint;
+import warren.net.IpAddress;
 import warren.tunnel.relay.RelayOptions;
+import warren.websocket.Loopback;
 
-/// The ports on which a node listens, now or on demand. Fixed ports below 1024 are left out,
-/// because the kernel never assigns those by chance. Immutable.
+/// The ports on which a node listens, now or on demand. Immutable.
 public final class PortTable {
     private static final String UDP = "UDP";
     private static final String TCP = "TCP";
+    private static final int FIRST_UNPRIVILEGED = 1024;
+    private static final Endpoint LOCAL_DNS =
+            Endpoint.of(IpAddress.parse("127.0.0.1"), LinuxDnsListeners.HOST_PORT);
 
     /// @param user the setting or feature, as messages name it
     /// @param address null for all addresses
@@ -38,6 +44,8 @@ public final class PortTable {
     /// @param config with the options of `warren agent` applied
     public PortTable(AgentConfig config) {
         ServiceSettings services = config.services();
+        entries.add(new Entry("gossip", UDP, Gossip.PORT, null, false));
+        entries.add(new Entry("diagnostics", UDP, AgentSocket.PORT, null, false));
         entries.add(new Entry("`port`", UDP, config.tunnelPort(), null, true));
         // `port` may equal the default port of a feature that starts on demand, because such a
         // node works as long as the feature is unused.
@@ -45,13 +53,15 @@ public final class PortTable {
             entries.add(new Entry("`relay`", UDP, RelayOptions.PORT, null, false));
         }
         entries.add(new Entry("VXLAN for `trust`", UDP, VxlanDevice.PORT, null, false));
+        entries.add(new Entry("WebSocket's loopback port", UDP, Loopback.PORT, null, false));
+        entries.add(new Entry("DNS", UDP, LOCAL_DNS.port(), LOCAL_DNS, false));
+        entries.add(new Entry("DNS", TCP, LOCAL_DNS.port(), LOCAL_DNS, false));
         boolean chosen = services.devicePort() != AgentConfig.standard().services().devicePort();
         devices = new Entry("`device-port`", UDP, services.devicePort(), null, chosen);
         entries.add(devices);
         entries.add(new Entry("`join-port`", TCP, config.joinPort(), null, true));
         addListener("`websocket`", services.webSocket());
         addListener("`metrics`", services.metrics());
-        entries.add(new Entry("DNS for devices", UDP, LinuxDnsListeners.HOST_PORT, null, false));
     }
 
     private void addListener(String user, @Nullable Endpoint at) {
@@ -61,9 +71,10 @@ public final class PortTable {
         }
     }
 
-    /// The port numbers of both protocols.
+    /// The port numbers of both protocols, except those that the kernel never assigns by chance.
     public Set<Integer> numbers() {
-        return Set.copyOf(entries.stream().map(Entry::port).toList());
+        return Set.copyOf(
+                entries.stream().map(Entry::port).filter(it -> it >= FIRST_UNPRIVILEGED).toList());
     }
 
     /// The other setting or feature that has the devices' port; null if there is none.

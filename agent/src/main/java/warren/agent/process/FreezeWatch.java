@@ -25,8 +25,7 @@ public final class FreezeWatch {
     private static final Logger LOG = System.getLogger(FreezeWatch.class.getName());
 
     /// How long a process may stay stopped without running in between. Tools that limit CPU usage
-    /// stop
-    /// and continue a process several times a second.
+    /// stop and continue a process several times a second.
     static final Duration LIMIT = Duration.ofSeconds(5);
 
     /// How long `status` reports a replacement.

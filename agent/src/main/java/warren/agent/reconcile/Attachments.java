@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.container.AccessRule;
@@ -214,16 +213,26 @@ public final class Attachments {
         return null;
     }
 
-    /// Whether the tunnel has started, which attaching needs. While another program holds the
-    /// tunnel's port or interface, no pass gets as far as a container's link.
+    /// Whether the tunnel has started.
+    public boolean hasStarted() {
+        return map.get().mtu() != 0;
+    }
+
+    /// Whether containers can be attached.
     public boolean isReady() {
-        List<Finding> problems = reconciler.problems();
-        return map.get().mtu() != 0
-                && Stream.of(
-                                ProblemCode.TUNNEL_PORT_IN_USE,
-                                ProblemCode.INTERFACE_IN_USE,
-                                ProblemCode.TUN_UNAVAILABLE)
-                        .noneMatch(code -> code.isIn(problems));
+        return hasStarted() && tunnelConflict() == null;
+    }
+
+    /// While another program holds the tunnel's port or interface, no pass gets as far as a
+    /// container's link.
+    private @Nullable Finding tunnelConflict() {
+        return reconciler.problems().stream()
+                .filter(
+                        it ->
+                                ProblemCode.TUNNEL_PORT_IN_USE.matches(it)
+                                        || ProblemCode.INTERFACE_IN_USE.matches(it))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Refuses until the tunnel is up.
@@ -400,7 +409,12 @@ public final class Attachments {
         if (!isReady()) { // the agent has just started
             reconciler.passNow();
         }
-        if (!isReady()) {
+        Finding conflict = tunnelConflict();
+        if (conflict != null) {
+            throw Refusal.of(
+                    "the tunnel is not up, because " + conflict.cause(), conflict.remedy());
+        }
+        if (!hasStarted()) {
             List<Finding> problems = reconciler.problems();
             String reason = problems.isEmpty() ? "" : " (" + problems.getFirst().line() + ")";
             throw Refusal.of("the tunnel is not up yet" + reason, "try again");

@@ -49,8 +49,7 @@ public final class EntryDialing {
     }
 
     /// The remedy for a failed join. A network that requires a proxy may reject direct connections,
-    /// and
-    /// a host that has never connected may lack the setting.
+    /// and a host that has never connected may lack the setting.
     public static String joinRemedy(List<? extends Throwable> failures) {
         String remedy = remedy(failures);
         boolean refused = kinds(failures).anyMatch(Kind.REFUSED::equals);

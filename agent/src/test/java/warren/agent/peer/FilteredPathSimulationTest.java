@@ -225,6 +225,34 @@ class FilteredPathSimulationTest {
     }
 
     @Test
+    void heavyLossMovesTrafficToWebSocketWhereItStays() {
+        cluster(true);
+        pass(60);
+        IpAddress own = filtered.router().address();
+        internet.filter(
+                (from, to, _, _) ->
+                        (from.equals(own) || to.equals(own)) && random.nextInt(100) < 70);
+        pass(60);
+        int direct = 0;
+        for (int second = 0; second < 600; second++) {
+            pass(1);
+            direct += filtered.path(hub).isIndirect() ? 0 : 1;
+        }
+        assertTrue(direct <= 12, describe(hub));
+    }
+
+    @Test
+    void aFilterThatReturnsIsWatchedAgain() {
+        cluster(true);
+        for (int time = 0; time < 3; time++) {
+            install(Filter.WIREGUARD, hub, member);
+            pass(90);
+            assertTrue(filtered.path(hub).isIndirect(), describe(hub));
+            assertReturnsToDirectPaths(60);
+        }
+    }
+
+    @Test
     void moderateLossFailsNoPath() {
         cluster(true);
         pass(60);

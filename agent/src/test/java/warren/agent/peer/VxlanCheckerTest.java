@@ -40,6 +40,10 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     private final List<Peer> peers = new ArrayList<>();
     private final Queue<Runnable> replies = new ArrayDeque<>();
     private Fault fault = Fault.NONE;
+
+    /// Whether the peers' own paths are open, so that their replies go by VXLAN.
+    private boolean peerUsesVxlan;
+
     private long numbers;
     private long sentBytes;
     private long nowNanos;
@@ -87,7 +91,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     public long ping(IpAddress to, int size) {
         long number = numbers++;
         sentBytes += size;
-        boolean byVxlan = peers.get((int) to.low()).vxlan().isOpen();
+        boolean byVxlan = peers.get((int) to.low()).vxlan().isOpen() || peerUsesVxlan;
         boolean dropped =
                 switch (fault) {
                     case NONE, HEAVY_LOSS -> isLost();
@@ -186,6 +190,30 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         peers.getFirst().vxlan().probed(nowNanos);
         pass(2);
         assertEquals(60, secondsOpen(60));
+    }
+
+    @Test
+    void repliesThatThePeersOwnTrialLosesDoNotWeakenTheCheck() {
+        start(1);
+        fault = Fault.CONTENT_FILTER;
+        VxlanPath path = peers.getFirst().vxlan();
+        for (int trial = 0; trial < 5; trial++) {
+            pass(40 + random.nextInt(10));
+            peerUsesVxlan = true;
+            path.probed(nowNanos);
+            pass(7);
+            peerUsesVxlan = false;
+            pass(5);
+            assertFalse(path.isOpen(), "trial " + trial);
+        }
+    }
+
+    @Test
+    void aPeerThatStartsToDropPingsReturnsToVxlan() {
+        start(1);
+        fault = Fault.PINGS_DROPPED;
+        pass(40);
+        assertEquals(300, secondsOpen(300));
     }
 
     @Test

@@ -44,11 +44,12 @@ import warren.net.PresharedKey;
 
 /// When a peer is reached by VXLAN.
 class VxlanPathTest {
-    private static final long LATER = TimeUnit.SECONDS.toNanos(6);
+    private static final long LATER = TimeUnit.SECONDS.toNanos(4);
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
 
     private final FakeKernel kernel = new FakeKernel();
     private boolean open = true;
+    private long echoes;
     private final NodeRecord self = TestNodes.node("a", 1).own();
     private final List<Endpoint> probed = new ArrayList<>();
     private final PathFinder finder =
@@ -57,7 +58,17 @@ class VxlanPathTest {
                         probed.add(to);
                         return probed.size() - 1;
                     },
-                    new NoEchoes(),
+                    new EchoOutbox() {
+                        @Override
+                        public long echo(NodeId peer, int size, boolean toAgent) {
+                            return echoes++;
+                        }
+
+                        @Override
+                        public long ping(IpAddress to, int size) {
+                            return echoes++;
+                        }
+                    },
                     (_, _) -> {},
                     0);
     private final Map<NodeId, PeerState> device = new HashMap<>();
@@ -93,7 +104,7 @@ class VxlanPathTest {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2", "192.0.2.2");
         hear(peer, "10.0.0.2");
         assertInstanceOf(
-                SelectedPath.Direct.class, selected(peer, LATER / 3), "it may not know yet");
+                SelectedPath.Direct.class, selected(peer, LATER / 2), "it may not know yet");
         assertEquals(IpAddress.parse("10.0.0.2"), map(peer).vxlanSender(peer.record()));
     }
 
@@ -169,7 +180,7 @@ class VxlanPathTest {
                 .toString();
     }
 
-    /// Runs passes for a while. The peer answers VXLAN probes if its port is open.
+    /// Runs passes for a while. The peer answers all pings, and VXLAN probes if its port is open.
     private SelectedPath selected(Member peer, long nanos) {
         for (long end = nowNanos + nanos; nowNanos < end; nowNanos += LATER / 40) {
             finder.updateTopology(
@@ -178,7 +189,11 @@ class VxlanPathTest {
                     nowNanos);
             finder.observe(device, NOW, nowNanos);
             int first = probed.size();
+            long firstEcho = echoes;
             finder.run(nowNanos);
+            for (long i = firstEcho; i < echoes; i++) {
+                finder.echoed(i, IpAddress.parse("fd00::2"), nowNanos);
+            }
             for (int i = first; i < probed.size(); i++) {
                 if (open && probed.get(i).port() == VxlanDevice.PORT) {
                     finder.answered(

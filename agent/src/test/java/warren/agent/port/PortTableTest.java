@@ -22,6 +22,11 @@ final class PortTableTest {
         assertRefused(load("device-port = 51820"), "`device-port` and `port` both use UDP 51820");
         assertRefused(load("device-port = 51822"), "`device-port` and `relay`");
         assertRefused(load("device-port = 4789"), "`device-port` and VXLAN");
+        assertRefused(load("device-port = 61053"), "`device-port` and DNS");
+        assertRefused(load("device-port = 293"), "`device-port` and WebSocket");
+        assertRefused(load("device-port = 822"), "`device-port` and diagnostics");
+        assertRefused(load("port = 821"), "`port` and gossip");
+        assertRefused(load("websocket = 61053"), "`websocket` and DNS");
         assertRefused(load("websocket = 51821"), "`websocket` and `join-port`");
         assertRefused(load("metrics = 127.0.0.1:51821"), "`metrics` and `join-port`");
         assertRefused(
