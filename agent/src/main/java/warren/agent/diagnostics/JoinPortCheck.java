@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
+import warren.net.IpAddress;
 import java.util.List;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SelectedPath;
@@ -30,10 +31,20 @@ final class JoinPortCheck {
     /// their response. A node behind NAT advertises relays, and the NAT's address after its own.
     static boolean isRestricted(NetworkMap map, Member peer) {
         SelectedPath path = map.path(peer.id());
-        NodeContent content = peer.record().content();
-        return path == null
-                || path.isIndirect()
-                || (!content.relays().isEmpty() && content.endpoints().size() > 1);
+        return path == null || path.isIndirect() || isBehindNat(peer.record().content());
+    }
+
+    private static boolean isBehindNat(NodeContent node) {
+        return !node.relays().isEmpty() && node.endpoints().size() > 1;
+    }
+
+    /// Whether a router may refuse a connection to one of a peer's addresses, so that a refusal
+    /// does not show that the peer's host is up.
+    ///
+    /// @param firewalled whether the connection crosses a firewall that keeps this node on WebSocket
+    static boolean mayRouterRefuse(NodeContent peer, IpAddress address, boolean firewalled) {
+        return firewalled
+                || (isBehindNat(peer) && peer.endpoints().getLast().host().equals(address.toString()));
     }
 
     /// Makes the failures that prove nothing inconclusive.

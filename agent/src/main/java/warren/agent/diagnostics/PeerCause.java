@@ -138,9 +138,8 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private Finding agentSilent() {
-        // The kernel accepts connections even for a frozen agent, so a lost probe counts for more.
-        if (peer.has(Fact.PROBE_REPLY)
-                || (peer.has(Fact.JOIN_PORT_OPEN) && !peer.has(Fact.PROBE_LOST))) {
+        // An open join port proves nothing: the kernel accepts connections even for a frozen agent.
+        if (peer.has(Fact.PROBE_REPLY) || (peer.remote() != null && !peer.has(Fact.PROBE_LOST))) {
             return dropsGossip();
         }
         String cause = "the agent of " + silence() + ", though its tunnel is up";

@@ -112,14 +112,15 @@ record PeerTester(
                     facts.add(Fact.NEEDS_ENTRY_POINT);
                 }
                 for (HostPort at : joinAddresses(peer, here)) {
-                    // A firewall that keeps this node on WebSocket may refuse the connection
-                    // itself.
-                    boolean firewalled =
-                            JoinPortCheck.usesEntryPoint(map.get())
-                                    && !at.address().equals(address)
-                                    && !here.isNear(at.address());
+                    boolean viaRouter =
+                            !at.address().equals(address)
+                                    && JoinPortCheck.mayRouterRefuse(
+                                            peer.record().content(),
+                                            at.address(),
+                                            JoinPortCheck.usesEntryPoint(map.get())
+                                                    && !here.isNear(at.address()));
                     if (!shared.isAnothers(at)) {
-                        running.add(client.async(() -> facts.addAll(connect(at, firewalled))));
+                        running.add(client.async(() -> facts.addAll(connect(at, viaRouter))));
                     }
                 }
                 for (HostPort at : peer.record().content().endpoints()) {
@@ -301,12 +302,12 @@ record PeerTester(
         }
     }
 
-    private Set<Fact> connect(HostPort at, boolean firewalled) {
+    private Set<Fact> connect(HostPort at, boolean viaRouter) {
         try {
             host.dial(at.address().toInetAddress(), at.port()).close();
             return Set.of(Fact.JOIN_PORT_OPEN);
         } catch (ConnectException _) {
-            return firewalled ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
+            return viaRouter ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
         } catch (IOException _) {
             return Set.of();
         }

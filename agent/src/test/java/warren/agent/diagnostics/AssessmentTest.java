@@ -116,6 +116,8 @@ class AssessmentTest {
     PROBE_LOST JOIN_PORT_REFUSED | | | 1 | peer-agent-down
     PROBE_LOST PING_REPLY | RECONCILE_FAILED | | 0 | reconcile-failed peer-agent-down
     PING_REPLY | | | 1 | peer-unreachable
+    PING_REPLY JOIN_PORT_OPEN | | | 1 | peer-unreachable
+    PING_REPLY JOIN_PORT_OPEN | | healthy | 1 | firewall-drops-gossip
     PING_REPLY PROBE_LOST JOIN_PORT_OPEN | | | 1 | peer-agent-down
     PROBE_REPLY FILTERED | | | 1 | tunnel-filtered
     AGENT_REPLY LOSSY | | | 1 | packet-loss
