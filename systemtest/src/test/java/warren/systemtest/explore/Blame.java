@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest.explore;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +42,7 @@ record Blame(World world) {
                 && paths.connects(host, peer.get().name())) {
             return false;
         }
-        return recallsFreeze(host, finding)
+        return holdsWithoutFault(host, finding)
                 || world.faults().stream().anyMatch(fault -> describes(host, finding, fault))
                 || switch (finding.code()) {
                     // These name no cause.
@@ -58,8 +59,28 @@ record Blame(World world) {
                 };
     }
 
+    /// Whether a finding is true although no fault is active.
+    boolean holdsWithoutFault(String host, Finding finding) {
+        return recallsFreeze(host, finding)
+                || (finding.code().equals("rule-incomplete") && listsOldClient(host));
+    }
+
+    /// Whether an access rule on the node lists a client whose release cannot confirm its name.
+    private boolean listsOldClient(String host) {
+        List<String> listed =
+                world.workloads().stream()
+                        .filter(it -> it.node().equals(host))
+                        .map(Workload::allow)
+                        .toList();
+        return world.workloads().stream()
+                .anyMatch(
+                        it ->
+                                listed.contains(it.name())
+                                        && !world.node(it.node()).release().hasExtensions());
+    }
+
     /// Whether a finding is the advisory that stays after the agent has replaced a frozen process.
-    boolean recallsFreeze(String host, Finding finding) {
+    private boolean recallsFreeze(String host, Finding finding) {
         return finding.code().equals("process-frozen")
                 && world.history().stream()
                         .filter(step -> step.node().equals(host))

@@ -51,7 +51,7 @@ final class ReportJudge {
         if (world.isFaultless()) {
             List<Finding> findings = reports.status(node);
             findings.stream()
-                    .filter(it -> !blame.recallsFreeze(node, it))
+                    .filter(it -> !blame.holdsWithoutFault(node, it))
                     .forEach(
                             it ->
                                     add(
@@ -72,7 +72,10 @@ final class ReportJudge {
             return;
         }
         Explanation doctor = reports.doctor(node);
-        if (!doctor.good()) {
+        boolean justified =
+                !doctor.findings().isEmpty()
+                        && doctor.findings().stream().allMatch(it -> blame.holdsWithoutFault(node, it));
+        if (!doctor.good() && !justified) {
             add(
                     Violation.Rule.UNHEALTHY,
                     cause(doctor),
