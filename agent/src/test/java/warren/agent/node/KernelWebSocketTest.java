@@ -9,9 +9,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.Office;
 import warren.lab.WarrenNode;
 
-/// Kernel WireGuard on an entry point, two of its clients and a member of the previous release.
+/// Kernel WireGuard on an entry point and on clients whose firewalls block UDP or filter WireGuard.
 @Tag("kernel")
 @Tag("long")
 class KernelWebSocketTest {
@@ -53,8 +55,55 @@ class KernelWebSocketTest {
                 agent -> agent.peers().stream().allMatch(it -> it.path().startsWith("websocket")));
     }
 
+    @Test
+    void aNodeLeavesAFilteredPathAndReturnsWhenTheFilterIsRemoved() throws IOException {
+        String launcher = System.getProperty("warren.launcher");
+        try (Office office = Office.on(lan, 1)) {
+            WarrenNode entry = node("entry", 1, launcher, "websocket = 443");
+            WarrenNode client = node(office.machine("client", 2), launcher, "");
+            entry.initEntryPoint(443);
+            client.joinByInvitation(entry);
+            entry.container("c", "10.100.0.2");
+            client.container("c", "10.100.0.3");
+            assertEquals("kernel", entry.control().status().node().tunnel());
+            assertEquals("kernel", client.control().status().node().tunnel());
+            awaitTraffic(client, "direct");
+
+            office.filterWireguard();
+            awaitTraffic(client, "websocket");
+            client.awaitProblem("something filters WireGuard on the direct path to entry");
+
+            office.allowAll();
+            awaitTraffic(client, "direct");
+            client.awaitHealthy();
+            entry.awaitHealthy();
+
+            // Only UDP can carry the last ping.
+            office.router()
+                    .sh(
+                            "nft 'table inet udp_only { chain forward { type filter hook forward"
+                                    + " priority 0; meta l4proto tcp drop; }; }'");
+            client.assertReaches("c", "10.100.0.2");
+        }
+    }
+
+    /// Waits until the client's only peer is on this path, and large packets cross it.
+    private static void awaitTraffic(WarrenNode client, String path) {
+        client.await(
+                "large pings pass, and the path is " + path,
+                agent ->
+                        client.inContainer("c", "ping", "-c1", "-W2", "-s20000", "10.100.0.2")
+                                                .exit()
+                                        == 0
+                                && agent.peers().getFirst().path().equals(path));
+    }
+
     private WarrenNode node(String name, int host, String launcher, String setting) {
-        WarrenNode node = new WarrenNode(lan.machine(name, host), launcher);
+        return node(lan.machine(name, host), launcher, setting);
+    }
+
+    private static WarrenNode node(Machine machine, String launcher, String setting) {
+        WarrenNode node = new WarrenNode(machine, launcher);
         node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n" + setting + "\n");
         return node;
     }
