@@ -53,7 +53,7 @@ public final class Machine implements AutoCloseable {
         this.name = name;
         List<String> line =
                 new ArrayList<>(List.of("unshare", "--net", "--mount", "--pid", "--mount-proc"));
-        line.addAll(List.of("--fork", "--kill-child", "sh", "-c", FIRST_PROCESS));
+        line.addAll(List.of("--uts", "--fork", "--kill-child", "sh", "-c", FIRST_PROCESS));
         try {
             holder =
                     new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -77,6 +77,11 @@ public final class Machine implements AutoCloseable {
 
     public String name() {
         return name;
+    }
+
+    /// Makes [#name] the machine's hostname, which starts as that of the host.
+    public void useOwnHostname() {
+        sh("cat >/proc/sys/kernel/hostname", name);
     }
 
     /// The process id of the machine's first process, as seen from this JVM.
@@ -113,7 +118,7 @@ public final class Machine implements AutoCloseable {
     /// The command line with which this JVM runs `command` on the machine.
     public List<String> on(String... command) {
         List<String> line = new ArrayList<>(List.of("nsenter", "-t", Long.toString(pid)));
-        line.addAll(List.of("-m", "-n", "-p", "-r", "-w", "--"));
+        line.addAll(List.of("-m", "-n", "-p", "-u", "-r", "-w", "--"));
         if (!environment.isEmpty()) {
             line.add("env");
             environment.forEach((variable, value) -> line.add(variable + "=" + value));
