@@ -146,6 +146,7 @@ package_lane() {
     only_with_all step "building the packages" portable_packages || return
     only_with_all check "lintian and package size" "$packages" lintian
     for suite in "${debian_suites[@]}"; do only_with_all check ".deb on $suite" "$packages" deb "$suite"; done
+    only_with_all check "quick start from the .deb" "$packages" quick-start
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
 }
