@@ -83,7 +83,8 @@ is_healthy() {
 }
 
 sysctls() {
-    grep . /proc/sys/net/ipv4/conf/{all,lan}/tag /proc/sys/net/ipv6/conf/{all,lan}/{forwarding,accept_ra}
+    grep . /proc/sys/net/ipv4/conf/{all,lan}/tag /proc/sys/net/ipv6/conf/{all,lan}/{forwarding,accept_ra} \
+        /proc/sys/net/ipv4/ip_local_reserved_ports
 }
 
 routes() {

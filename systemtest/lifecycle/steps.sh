@@ -122,6 +122,14 @@ check_units() {
     not warren teardown
     reaches_remote
     await takes_fast_path
+    check_optional_features
+}
+
+# The agent only logs a warning if its sandbox denies one of these.
+check_optional_features() {
+    has '(^|,)51820-51823(,|$)' /proc/sys/net/ipv4/ip_local_reserved_ports
+    ss -Hanp6 --raw | has ":58 .*pid=$(systemctl show -P MainPID warren)," # 58 is ICMPv6
+    journalctl -t warren --output=cat | sed -En '/cannot update the reserved ports|without pings|pings stopped/p' | empty
 }
 
 # The agent has loaded the program from inside its sandbox, so the kernel routes nothing.
@@ -230,6 +238,7 @@ resume_after_reboot() {
     attach_remote
     attach_local
     check_container
+    check_optional_features
 }
 
 # A listed member makes the agent start its relay.
