@@ -36,6 +36,9 @@ final class MemberImport {
         for (KnownNode node : nodes) {
             MemberEntry dead = wouldRevive(node);
             if (dead != null) {
+                if (node.record().replaces(dead.record)) {
+                    table.learn(KnownNode.unheard(node.record()), self.id, forward, nowNanos);
+                }
                 // Only one end pings, because handshakes that cross cancel each other.
                 if (self.id.compareTo(dead.id) < 0 && pinged++ < GossipLayout.RING_PEERS) {
                     detector.ping(dead);
@@ -55,14 +58,12 @@ final class MemberImport {
         }
     }
 
-    /// The entry of a failed node that the other side lists as running with the same record, or
-    /// null. An exchange outside the tunnel does not show that the node is reachable again.
+    /// The entry of a failed node that the other side lists as running, or null. An exchange
+    /// outside the tunnel does not show that the node is reachable again, even with a newer record.
     private @Nullable MemberEntry wouldRevive(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
         boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
-        return running && known != null && hasFailed(known) && known.record.equals(node.record())
-                ? known
-                : null;
+        return running && known != null && hasFailed(known) ? known : null;
     }
 
     /// A suspect with incarnation 0 has merely not been heard yet.
