@@ -72,6 +72,7 @@ final class EntryPoints {
         private boolean passed;
         private long passedNanos;
         private boolean connected;
+        private boolean neededAsRelay;
         private long usedNanos;
         private long udpNanos;
 
@@ -88,7 +89,7 @@ final class EntryPoints {
 
         /// Its own connection is better than another entry point's.
         boolean needsConnection() {
-            return isSilent() || peer.path().kind() == Kind.WEBSOCKET_RELAY;
+            return isSilent() || peer.path().kind() == Kind.WEBSOCKET_RELAY || neededAsRelay;
         }
 
         Endpoint loopback() {
@@ -168,6 +169,7 @@ final class EntryPoints {
             noteFailures(peers, nowNanos);
         }
         for (Entry entry : entries.values()) {
+            entry.neededAsRelay = isNeededAsRelay(entry.peer, peers);
             connect(entry, peers, nowNanos);
             probe(entry, nowNanos);
             if (entry.connected) {
@@ -181,6 +183,20 @@ final class EntryPoints {
             }
         }
         needs = new WebSockets.Needs(connected, missed);
+    }
+
+    /// Whether this node reaches the entry point only through another relay, and so cannot register
+    /// with it, while a member that relies on the entry point is unreachable.
+    private static boolean isNeededAsRelay(Peer entryPoint, Collection<Peer> peers) {
+        return entryPoint.path().kind() == Kind.RELAY
+                && peers.stream()
+                        .anyMatch(
+                                it ->
+                                        it.endpoints().alive()
+                                                && it.health().health().isFailure()
+                                                && it.endpoints()
+                                                        .relays()
+                                                        .contains(entryPoint.id()));
     }
 
     private void noteFailures(Collection<Peer> peers, long nowNanos) {
@@ -202,7 +218,8 @@ final class EntryPoints {
 
     /// A connection that the tunnel uses, as after a restart of the agent, needs no test.
     private void connect(Entry entry, Collection<Peer> peers, long nowNanos) {
-        boolean needed = entry.needsConnection();
+        // The connection takes seconds, so it is prepared while the check runs to its end.
+        boolean needed = entry.needsConnection() || entry.peer.health().isFailingCheck();
         boolean confirmed = entry.passed && nowNanos - entry.passedNanos >= CONFIRM_NANOS;
         if ((needed && (entry.connected || confirmed)) || isUsed(entry, peers)) {
             entry.connected = true;

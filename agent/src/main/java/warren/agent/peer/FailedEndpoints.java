@@ -61,6 +61,15 @@ final class FailedEndpoints {
         cleared = null;
     }
 
+    /// Notes a switch to an endpoint while no path works. If that endpoint has failed before, the
+    /// switch takes the place of the first trial.
+    void retriedUrgently(Endpoint endpoint, long nowNanos) {
+        if (contains(endpoint) && count == 1) {
+            count = 2;
+            lastNanos = nowNanos;
+        }
+    }
+
     void passed(Endpoint endpoint) {
         Failure failure = failures.get(endpoint);
         if (failure != null) {

@@ -7,8 +7,7 @@ import java.util.Objects;
 import warren.agent.map.TunnelHealth;
 
 /// Logs the changes of a peer's path that explain an interruption of traffic. Changes between
-/// direct
-/// endpoints that work are routine, and are left out.
+/// direct endpoints that work are routine, and are left out.
 final class PathLog {
     private static final Logger LOG = System.getLogger(PathLog.class.getName());
 

@@ -59,6 +59,16 @@ final class PeerHealth {
         return check;
     }
 
+    /// Whether the running check is about to blame the path.
+    boolean isFailingCheck() {
+        return suspicion() != null;
+    }
+
+    private @Nullable TunnelHealth suspicion() {
+        TunnelHealth suspicion = check == null ? null : check.suspicion();
+        return suspicion != null && suspicion.blamesPath() ? suspicion : null;
+    }
+
     long endedNanos() {
         return endedNanos;
     }
@@ -82,8 +92,8 @@ final class PeerHealth {
         }
         if (!Objects.equals(endpoint, path.current())) {
             // The other end may finish its check first, and move both ends away.
-            TunnelHealth suspicion = check == null ? null : check.suspicion();
-            if (endpoint != null && suspicion != null && suspicion.blamesPath()) {
+            TunnelHealth suspicion = suspicion();
+            if (endpoint != null && suspicion != null) {
                 path.leftFailing(endpoint, suspicion, nowNanos);
             }
             endpoint = path.current();
@@ -113,7 +123,7 @@ final class PeerHealth {
         if (!sending && !watched) {
             return Need.NONE;
         }
-        if (outdated) {
+        if (outdated || (requested && health == TunnelHealth.PRESUMED)) {
             return Need.NOW;
         }
         return watched ? Need.REGULAR : Need.OCCASIONAL;
@@ -146,7 +156,13 @@ final class PeerHealth {
             passed(nowNanos);
             return;
         }
-        if (!onTrial) { // after a trial, traffic returns to a path that works
+        // A relay forwards no probes, so the filter that was found on the direct path looks like
+        // silence there.
+        boolean sameFilter =
+                reason == TunnelHealth.SILENT
+                        && health == TunnelHealth.FILTERED
+                        && path.isRelayed();
+        if (!onTrial && !sameFilter) { // after a trial, traffic returns to a path that works
             health = reason;
         }
         if (reason.isFailure()) {

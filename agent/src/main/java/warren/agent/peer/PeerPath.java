@@ -191,8 +191,9 @@ final class PeerPath {
                 // The peer has not followed, so it has received nothing by the new path.
                 failed.failed(current, TunnelHealth.SILENT, true, nowNanos);
             }
-
+            Endpoint working = isPeersTrial(endpoint) ? current : null;
             use(endpoint, nowNanos);
+            beforeTrial = working;
         }
         if (activity.observe(state, endpoint, now, nowNanos)) {
             everReceived = true;
@@ -202,6 +203,16 @@ final class PeerPath {
             lostNanos = nowNanos;
             startAttempt(isRelayed(), nowNanos);
         }
+    }
+
+    /// Whether the peer has moved from a path that works to a better one that has failed before.
+    /// This end then runs the trial too, because the peer may not know that the other path works.
+    private boolean isPeersTrial(@Nullable Endpoint roamedTo) {
+        return roamedTo != null
+                && failed.contains(roamedTo)
+                && isBetter(roamedTo, current)
+                && !lost
+                && !isUnproven();
     }
 
     /// Notes that this node's addresses have changed, so that better endpoints may be reachable.
@@ -454,6 +465,9 @@ final class PeerPath {
         if (best != null && isWanted(best)) {
             attempt.stop();
             Endpoint working = (!lost && (everReceived || isRelayed())) ? current : null;
+            if (working == null) {
+                failed.retriedUrgently(best, nowNanos);
+            }
             choose(best, nowNanos);
             beforeTrial = working;
             return;
@@ -517,6 +531,7 @@ final class PeerPath {
         }
         Endpoint next = all.get((at + 1) % all.size());
         if (!next.equals(current)) {
+            failed.retriedUrgently(next, nowNanos);
             choose(next, nowNanos);
         }
     }

@@ -50,6 +50,14 @@ class FailedEndpointsTest {
     }
 
     @Test
+    void aRetryWhileNothingWorksTakesThePlaceOfTheFirstTrial() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.retriedUrgently(IPV4, at(15));
+        assertFalse(failed.mayTry(IPV4, false, at(134)));
+        assertTrue(failed.mayTry(IPV4, false, at(135)));
+    }
+
+    @Test
     void oldFailuresAreForgotten() {
         failed.failed(IPV4, FILTERED, false, at(0));
         failed.failed(IPV4, FILTERED, true, at(20));

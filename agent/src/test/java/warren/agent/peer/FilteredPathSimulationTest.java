@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -250,6 +251,25 @@ class FilteredPathSimulationTest {
             assertTrue(filtered.path(hub).isIndirect(), describe(hub));
             assertReturnsToDirectPaths(60);
         }
+    }
+
+    @Test
+    void connectsToARelayedEntryPointToReachItsClient() {
+        cluster(true);
+        internet.add(SimulatedNat.NONE);
+        IpAddress client = member.router().address();
+        IpAddress own = filtered.router().address();
+        Set<IpAddress> pair = Set.of(own, hub.router().address());
+        SimulatedInternet.Filter noUdp =
+                (from, to, _, _) -> from.equals(client) || to.equals(client);
+        internet.filter(noUdp);
+        pass(60 + random.nextInt(20));
+        internet.filter(
+                (from, to, wireguard, size) ->
+                        noUdp.drops(from, to, wireguard, size)
+                                || (wireguard && pair.contains(from) && pair.contains(to)));
+        pass(30);
+        assertTrue(filtered.reaches(member), describe(member));
     }
 
     @Test

@@ -19,7 +19,8 @@ import warren.net.PublicKey;
 class PeerHealthTest {
     private static final Endpoint AT = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
 
-    private final PeerPath path = new PeerPath(true, _ -> PeerPath.Kind.FAR, 0);
+    private PeerPath.Kind kind = PeerPath.Kind.FAR;
+    private final PeerPath path = new PeerPath(true, _ -> kind, 0);
     private final PeerHealth health = new PeerHealth(path, 0);
 
     @BeforeEach
@@ -53,6 +54,16 @@ class PeerHealthTest {
         assertEquals(TunnelHealth.WITHOUT_AGENT, health.health());
         health.update(true, 0);
         assertEquals(TunnelHealth.PRESUMED, health.health());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELAY, FILTERED", "FAR, SILENT"})
+    void onlySilenceOnTheDirectPathOutdatesAFilter(PeerPath.Kind next, TunnelHealth expected) {
+        health.failed(TunnelHealth.FILTERED, 0);
+        kind = next;
+        health.start();
+        health.failed(TunnelHealth.SILENT, 0);
+        assertEquals(expected, health.health());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import warren.agent.map.TunnelHealth;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -111,6 +112,19 @@ class PeerPathTest {
         assertEquals(1, secondsUntil(FAR));
         pass(100);
         assertEquals(FAR, inUse);
+    }
+
+    @Test
+    void undoesThePeersReturnToAFailedEndpointLikeATrial() {
+        working = Set.of(RELAY);
+        pass(10);
+        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, nowNanos);
+
+        observe(FAR, ++received, sent);
+        assertTrue(path.isOnTrial());
+        path.checkFailed(TunnelHealth.SMALL_ONLY, nowNanos);
+
+        assertEquals(RELAY, path.pending());
     }
 
     @Test
