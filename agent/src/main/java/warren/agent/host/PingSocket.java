@@ -4,7 +4,7 @@ package warren.agent.host;
 import java.io.Closeable;
 import warren.net.IpAddress;
 
-/// Pings IPv6 addresses without waiting for the replies.
+/// Pings addresses of both families without waiting for the replies.
 public interface PingSocket extends Closeable {
     /// Sends a ping if possible. Only one thread may send, and not after [#close].
     ///

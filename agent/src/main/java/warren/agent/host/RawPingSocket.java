@@ -15,29 +15,36 @@ import warren.linux.errno.ErrnoException;
 import warren.linux.icmp.EchoSocket;
 import warren.net.IpAddress;
 
-/// A raw ICMPv6 socket, and the thread that receives from it.
+/// A raw ICMP socket for each address family, and the thread that receives from them.
 final class RawPingSocket implements PingSocket {
     private static final Logger LOG = System.getLogger(RawPingSocket.class.getName());
 
     /// How many pings [#answers] sends, in case some are lost by chance.
     private static final int PINGS = 3;
 
-    private final EchoSocket socket;
+    private final EchoSocket ipv4;
+    private final EchoSocket ipv6;
     private final EventFd closeEvent;
 
-    private RawPingSocket(EchoSocket socket, EventFd closeEvent) {
-        this.socket = socket;
+    private RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) {
+        this.ipv4 = ipv4;
+        this.ipv6 = ipv6;
         this.closeEvent = closeEvent;
     }
 
     static RawPingSocket open(LongConsumer onReply) throws IOException {
-        EchoSocket socket = EchoSocket.open(false);
+        EchoSocket ipv4 = EchoSocket.open(true);
+        EchoSocket ipv6 = null;
         try {
-            RawPingSocket pings = new RawPingSocket(socket, EventFd.open());
+            ipv6 = EchoSocket.open(false);
+            RawPingSocket pings = new RawPingSocket(ipv4, ipv6, EventFd.open());
             Thread.ofPlatform().name("ping-rx").daemon(true).start(() -> pings.receive(onReply));
             return pings;
         } catch (ErrnoException e) {
-            socket.close();
+            ipv4.close();
+            if (ipv6 != null) {
+                ipv6.close();
+            }
             throw e;
         }
     }
@@ -69,7 +76,7 @@ final class RawPingSocket implements PingSocket {
     @Override
     public void send(IpAddress to, int size, long number) {
         try {
-            socket.send(to, size, number);
+            (to.isV4() ? ipv4 : ipv6).send(to, size, number);
         } catch (ErrnoException e) {
             LOG.log(Level.DEBUG, "ping not sent reason={0}", e.getMessage());
         }
@@ -77,14 +84,21 @@ final class RawPingSocket implements PingSocket {
 
     private void receive(LongConsumer onReply) {
         try (Arena arena = Arena.ofConfined()) {
-            Poll poll = new Poll(arena, 2);
+            Poll poll = new Poll(arena, 3);
             int closed = poll.add(closeEvent.fd(), Poll.READ);
-            int _ = poll.add(socket.fd(), Poll.READ);
+            int v4 = poll.add(ipv4.fd(), Poll.READ);
+            int v6 = poll.add(ipv6.fd(), Poll.READ);
             while (!poll.readable(closed)) {
                 int _ = poll.await(-1);
-                socket.receive(onReply);
+                if (poll.readable(v4)) {
+                    ipv4.receive(onReply);
+                }
+                if (poll.readable(v6)) {
+                    ipv6.receive(onReply);
+                }
             }
-            socket.close();
+            ipv4.close();
+            ipv6.close();
             closeEvent.close();
         } catch (ErrnoException e) {
             LOG.log(Level.WARNING, "pings stopped reason={0}", e.getMessage());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.peer;
 
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
 
@@ -9,9 +9,9 @@ import warren.net.IpAddress;
 /// is the length of the IP packet in both directions, or 0 for the shortest possible.
 interface EchoOutbox {
     interface Receiver {
-        /// @param address the peer's own IPv6 address in the overlay network, if its agent has
+        /// @param addresses the peer's own addresses in the overlay network, if its agent has
         ///     answered a request of the shortest size
-        void onReply(long number, @Nullable IpAddress address);
+        void onReply(long number, List<IpAddress> addresses);
     }
 
     /// Sends a request to the peer's node address, and so through WireGuard.
@@ -19,6 +19,6 @@ interface EchoOutbox {
     /// @param toAgent whether the peer's agent is to reply instead of its kernel
     long echo(NodeId peer, int size, boolean toAgent);
 
-    /// Pings an IPv6 address in the overlay network, by the same route as container traffic.
+    /// Pings an address in the overlay network, by the same route as container traffic.
     long ping(IpAddress to, int size);
 }

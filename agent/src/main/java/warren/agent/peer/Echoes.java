@@ -4,6 +4,7 @@ package warren.agent.peer;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.DiagnosticDatagram;
@@ -44,28 +45,28 @@ final class Echoes implements EchoOutbox {
         agents.subscribe(
                 (_, bytes) -> {
                     if (DiagnosticDatagram.isResponse(bytes)) {
-                        receiver.onReply(DiagnosticDatagram.number(bytes), overlayAddress(bytes));
+                        receiver.onReply(DiagnosticDatagram.number(bytes), overlayAddresses(bytes));
                     }
                 });
         try {
-            pings = host.openPings(number -> receiver.onReply(number, null));
+            pings = host.openPings(number -> receiver.onReply(number, List.of()));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "checking paths without pings reason={0}", e.getMessage());
         }
     }
 
-    private @Nullable IpAddress overlayAddress(byte[] response) {
+    private List<IpAddress> overlayAddresses(byte[] response) {
         if (response.length > SHORT_RESPONSE) {
-            return null;
+            return List.of();
         }
         try {
             IpAddress ipv4 =
                     IpAddress.parse(
                             Message.read(ContainerStatus.class, DiagnosticDatagram.json(response))
                                     .address());
-            return ipv4.isV4() ? NodeAddress.container(cluster, ipv4) : null;
+            return ipv4.isV4() ? List.of(ipv4, NodeAddress.container(cluster, ipv4)) : List.of();
         } catch (MalformedJsonException | IllegalArgumentException _) {
-            return null; // another kind of response, or the peer has no address yet
+            return List.of(); // another kind of response, or the peer has no address yet
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +179,19 @@ final class PathFinder {
         }
     }
 
+    /// Notes to which peers the kernel's routes use VXLAN, and returns whether to call [#run] now.
+    boolean routed(Predicate<NodeId> usesVxlan) {
+        boolean any = false;
+        for (Peer peer : peers.values()) {
+            VxlanPath vxlan = peer.vxlan();
+            if (vxlan != null) {
+                vxlan.setRouted(usesVxlan.test(peer.id()));
+                any = true;
+            }
+        }
+        return any;
+    }
+
     /// Whether to ignore a peer's probes and replies from an endpoint. While a filter keeps this
     /// node on WebSocket, only the paths to entry points are retried. Every other peer would
     /// interrupt its traffic to learn the same, and older releases take a probe reply for a working
@@ -192,9 +206,9 @@ final class PathFinder {
 
     /// Handles the reply to an echo request, and returns whether to call [#run] now.
     ///
-    /// @param address see [EchoOutbox.Receiver]
-    boolean echoed(long number, @Nullable IpAddress address, long nowNanos) {
-        return checker.echoed(number, nowNanos) || vxlanChecker.echoed(number, address, nowNanos);
+    /// @param addresses see [EchoOutbox.Receiver]
+    boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
+        return checker.echoed(number, nowNanos) || vxlanChecker.echoed(number, addresses, nowNanos);
     }
 
     /// See [TunnelChecker#isAlerted].

@@ -112,7 +112,7 @@ public final class PathLoop {
         } else {
             registrar.end();
         }
-        echoes.start((number, address) -> loop.offer(() -> echoed(number, address)));
+        echoes.start((number, addresses) -> loop.offer(() -> echoed(number, addresses)));
         loop.start();
     }
 
@@ -238,6 +238,16 @@ public final class PathLoop {
                 });
     }
 
+    /// Takes the map whose routes the kernel now has.
+    public void routed(NetworkMap map) {
+        loop.offer(
+                () -> {
+                    if (finder.routed(map::usesVxlan)) {
+                        findSoon();
+                    }
+                });
+    }
+
     private void sessionsChanged() {
         Map<NodeId, WireguardKeys> keys = new HashMap<>();
         for (Peer peer : finder.peers()) {
@@ -337,8 +347,8 @@ public final class PathLoop {
         }
     }
 
-    private void echoed(long number, @Nullable IpAddress address) {
-        if (finder.echoed(number, address, host.nanoTime())) {
+    private void echoed(long number, List<IpAddress> addresses) {
+        if (finder.echoed(number, addresses, host.nanoTime())) {
             findSoon();
         }
     }

@@ -273,7 +273,7 @@ final class Peer {
                 summary.avoided);
     }
 
-    private SelectedPath selected() {
+    SelectedPath selected() {
         if (summary.at != null && Loopback.role(summary.at) != null) {
             return new SelectedPath.WebSocket(summary.at, summary.relay, HostNetwork.MIN_MTU);
         }

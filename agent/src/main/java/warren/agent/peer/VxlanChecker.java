@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
 import warren.cluster.node.BoundedMap;
@@ -94,11 +93,11 @@ final class VxlanChecker {
 
     /// Handles the reply to any echo request, and returns whether it was one of these.
     ///
-    /// @param address see [EchoOutbox.Receiver]
-    boolean echoed(long number, @Nullable IpAddress address, long nowNanos) {
+    /// @param addresses see [EchoOutbox.Receiver]
+    boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
         Consumer<IpAddress> asker = pendingAddresses.remove(number);
-        if (asker != null && address != null) {
-            asker.accept(address);
+        if (asker != null) {
+            addresses.forEach(asker);
         }
         LongConsumer pinger = pendingPings.remove(number);
         if (pinger != null) {
@@ -143,13 +142,13 @@ final class VxlanChecker {
         }
 
         @Override
-        public void ping(IpAddress to, int size, LongConsumer onReply) {
-            pendingPings.put(echoes.ping(to, size), onReply);
+        public void ping(IpAddress to, boolean large, LongConsumer onReply) {
+            pendingPings.put(echoes.ping(to, large ? peer.selected().mtu() : 0), onReply);
         }
 
         @Override
-        public void askAddress(Consumer<IpAddress> onReply) {
-            pendingAddresses.put(echoes.echo(peer.id(), 0, true), onReply);
+        public void askAddresses(Consumer<IpAddress> onEach) {
+            pendingAddresses.put(echoes.echo(peer.id(), 0, true), onEach);
         }
 
         @Override

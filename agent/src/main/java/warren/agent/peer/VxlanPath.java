@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.peer;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -18,7 +20,7 @@ import warren.net.IpAddress;
 /// which ping the peer's own overlay address and so take the same route as container traffic. Some
 /// hosts drop such pings even when they arrive by WireGuard. Their checks use probes instead.
 final class VxlanPath {
-    /// The time between attempts to open the path, and for the routes to follow afterwards.
+    /// The time between attempts to open the path.
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// How long attempts are frequent. After that, the path is reported as blocked.
@@ -36,11 +38,11 @@ final class VxlanPath {
     interface Outbox {
         void probe(Endpoint to, LongConsumer onReply);
 
-        /// @param size the length of the IP packet; 0 for the shortest
-        void ping(IpAddress to, int size, LongConsumer onReply);
+        /// @param large whether the packet is as large as those that containers may send
+        void ping(IpAddress to, boolean large, LongConsumer onReply);
 
-        /// Asks the peer's agent for the peer's own IPv6 address in the overlay network.
-        void askAddress(Consumer<IpAddress> onReply);
+        /// Asks the peer's agent for the peer's own addresses in the overlay network.
+        void askAddresses(Consumer<IpAddress> onEach);
 
         /// Sends a [ProbeLengths#ALERT].
         void alert();
@@ -50,11 +52,13 @@ final class VxlanPath {
     private final FailedEndpoints failed = new FailedEndpoints();
 
     private boolean open;
+    private boolean routed;
     private @Nullable TunnelCheck check;
     private boolean trial;
 
-    /// The peer's overlay address; null unless the peer answers pings to it.
-    private @Nullable IpAddress pinged;
+    /// The peer's overlay addresses that answer pings. Many firewalls treat IPv4 and IPv6
+    /// differently, so checks alternate between them.
+    private final List<IpAddress> pinged = new ArrayList<>();
 
     /// How many more pings may test that while the path is closed.
     private int pingsLeft = PINGS;
@@ -112,6 +116,12 @@ final class VxlanPath {
         }
     }
 
+    /// Notes whether the kernel's routes to the peer use VXLAN. Until they do, a check would test
+    /// WireGuard.
+    void setRouted(boolean nowRouted) {
+        routed = nowRouted;
+    }
+
     /// Whether the path has failed or recovered since the last call.
     boolean takeChange() {
         boolean before = changed;
@@ -123,7 +133,7 @@ final class VxlanPath {
     ///
     /// @param tunnelWorks whether WireGuard reaches the peer and its agent
     boolean run(Outbox outbox, boolean tunnelWorks, long nowNanos) {
-        if (open && check == null && requested && dueNanos - nowNanos <= 0) {
+        if (open && check == null && requested && routed) {
             requested = false;
             trial = tunnelWorks && failed.contains(endpoint);
             check = new TunnelCheck(trial, false);
@@ -132,7 +142,7 @@ final class VxlanPath {
             advance(check, outbox, nowNanos);
             return true;
         }
-        return open ? requested : tryToOpen(outbox, tunnelWorks, nowNanos);
+        return open ? requested && routed : tryToOpen(outbox, tunnelWorks, nowNanos);
     }
 
     private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, long nowNanos) {
@@ -141,10 +151,12 @@ final class VxlanPath {
         boolean pinging = pingsLeft > 0 && tunnelWorks;
         if (pinging && due) {
             dueNanos = nowNanos + STEP_NANOS;
-            pinged = --pingsLeft == 0 ? null : pinged;
+            if (--pingsLeft == 0) {
+                pinged.clear();
+            }
             testPings(outbox);
         }
-        boolean undecided = pinging || (pingsLeft > 0 && pinged == null);
+        boolean undecided = pinging || (pingsLeft > 0 && pinged.isEmpty());
         if (undecided || !failed.mayTry(endpoint, peerRetries || !tunnelWorks, nowNanos)) {
             workedNanos = nowNanos;
             return pinging;
@@ -160,16 +172,20 @@ final class VxlanPath {
 
     /// Finds out whether the peer answers pings to its overlay address.
     private void testPings(Outbox outbox) {
-        outbox.askAddress(
+        outbox.askAddresses(
                 address ->
-                        outbox.ping(
-                                address,
-                                0,
-                                nowNanos -> {
-                                    pinged = address;
-                                    pingsLeft = 0;
-                                    dueNanos = open ? dueNanos : nowNanos;
-                                }));
+                        outbox.ping(address, false, nowNanos -> pingAnswered(address, nowNanos)));
+    }
+
+    private void pingAnswered(IpAddress address, long nowNanos) {
+        if (pingsLeft > 0) {
+            pingsLeft = 0;
+            dueNanos = nowNanos;
+            pinged.clear();
+        }
+        if (!pinged.contains(address)) {
+            pinged.add(address);
+        }
     }
 
     private void sendProbes(Outbox outbox, int count) {
@@ -183,7 +199,6 @@ final class VxlanPath {
                         workedNanos = nowNanos;
                         open = true;
                         requested = true;
-                        dueNanos = nowNanos + STEP_NANOS;
                     }
                 });
     }
@@ -195,18 +210,18 @@ final class VxlanPath {
             return;
         }
         Round round = running.next();
-        IpAddress address = pinged;
+        IpAddress address = pinged.isEmpty() ? null : pinged.get(round.number() % pinged.size());
         for (int i = 0; i < round.large(); i++) {
             if (address == null) {
                 outbox.probe(endpoint, onReply(running, round, Reply.LARGE));
             } else {
-                outbox.ping(address, TunnelCheck.USEFUL_SIZE, onReply(running, round, Reply.LARGE));
+                outbox.ping(address, true, onReply(running, round, Reply.LARGE));
             }
         }
         if (address == null && !round.diagnoses()) {
             testPings(outbox);
         } else if (address != null && round.diagnoses()) {
-            outbox.ping(address, 0, onReply(running, round, Reply.SMALL));
+            outbox.ping(address, false, onReply(running, round, Reply.SMALL));
             outbox.probe(endpoint, onReply(running, round, Reply.PROBE));
         }
         if (round.isLate()) {

@@ -393,6 +393,7 @@ public final class Reconciler {
 
         NetworkMap applied = map.get();
         fastPath.apply(applied, kernel.apply(applied, link.index(), before, found), link.index());
+        paths.routed(applied);
     }
 
     private void updateTunnel(HostNetwork now) throws IOException {

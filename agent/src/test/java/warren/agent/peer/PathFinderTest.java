@@ -90,7 +90,7 @@ class PathFinderTest {
             long _ = finder.run(nowNanos);
             for (int i = 0; i < pinged.size(); i++) {
                 if (spoiled || pinged.get(i).equals(OPEN)) {
-                    finder.echoed(i, null, nowNanos);
+                    finder.echoed(i, List.of(), nowNanos);
                 }
             }
             for (; answers < asked.size(); answers++) {

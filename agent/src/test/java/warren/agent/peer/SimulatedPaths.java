@@ -347,7 +347,7 @@ final class SimulatedPaths {
     }
 
     private void echoed(long number) {
-        runIf(!dropsEchoes && finder.echoed(number, null, internet.nowNanos()));
+        runIf(!dropsEchoes && finder.echoed(number, List.of(), internet.nowNanos()));
     }
 
     private long ask(Peer peer, Endpoint to, int hops, int length) {

@@ -44,6 +44,12 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     /// Whether the peers' own paths are open, so that their replies go by VXLAN.
     private boolean peerUsesVxlan;
 
+    private boolean dropsIpv4Pings;
+    private boolean dropsIpv6Pings;
+
+    /// The peers whose routes use VXLAN. Routes follow every two seconds, as on a busy host.
+    private List<Peer> routed = List.of();
+
     private long numbers;
     private long sentBytes;
     private long nowNanos;
@@ -83,7 +89,14 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     @Override
     public long echo(NodeId peer, int size, boolean toAgent) {
         long number = numbers++;
-        replies.add(() -> checker.echoed(number, IpAddress.v6(1, peer.low()), nowNanos));
+        replies.add(
+                () ->
+                        checker.echoed(
+                                number,
+                                List.of(
+                                        IpAddress.v4((int) peer.low()),
+                                        IpAddress.v6(1, peer.low())),
+                                nowNanos));
         return number;
     }
 
@@ -91,16 +104,16 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     public long ping(IpAddress to, int size) {
         long number = numbers++;
         sentBytes += size;
-        boolean byVxlan = peers.get((int) to.low()).vxlan().isOpen() || peerUsesVxlan;
+        boolean byVxlan = routed.contains(peers.get((int) to.low())) || peerUsesVxlan;
         boolean dropped =
                 switch (fault) {
                     case NONE, HEAVY_LOSS -> isLost();
                     case PORT_BLOCKED, CONTENT_FILTER -> byVxlan;
-                    case LARGE_REPLIES_DROPPED -> byVxlan && size > 540;
+                    case LARGE_REPLIES_DROPPED -> byVxlan && size > 1300;
                     case PINGS_DROPPED -> true;
                 };
-        if (!dropped) {
-            replies.add(() -> checker.echoed(number, null, nowNanos));
+        if (!dropped && !(to.isV4() ? dropsIpv4Pings : dropsIpv6Pings)) {
+            replies.add(() -> checker.echoed(number, List.of(), nowNanos));
         }
         return number;
     }
@@ -114,6 +127,10 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         for (long end = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
                 nowNanos < end;
                 nowNanos += TICK_NANOS) {
+            if (nowNanos % (20 * TICK_NANOS) == 0) {
+                routed = peers.stream().filter(it -> it.vxlan().isOpen()).toList();
+                peers.forEach(it -> it.vxlan().setRouted(it.vxlan().isOpen()));
+            }
             checker.run(peers, nowNanos);
             while (!replies.isEmpty()) {
                 replies.remove().run();
@@ -171,7 +188,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         pass(40);
         assertTrue(isBlocked());
         int open = secondsOpen(1200);
-        assertTrue(open >= 3 && open <= 12, open + " s in three trials");
+        assertTrue(open >= 3 && open <= 15, open + " s in three trials");
 
         fault = Fault.NONE;
         pass(620);
@@ -201,11 +218,23 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
             pass(40 + random.nextInt(10));
             peerUsesVxlan = true;
             path.probed(nowNanos);
-            pass(7);
+            pass(6);
             peerUsesVxlan = false;
             pass(5);
             assertFalse(path.isOpen(), "trial " + trial);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void pingsOfOneFamilySufficeToDetectAFilter(boolean ipv4) {
+        dropsIpv4Pings = ipv4;
+        dropsIpv6Pings = !ipv4;
+        start(1);
+        assertEquals(60, secondsOpen(60));
+        fault = Fault.CONTENT_FILTER;
+        pass(15);
+        assertEquals(0, open());
     }
 
     @Test
@@ -232,6 +261,6 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         start(count);
         long before = sentBytes;
         pass(100);
-        assertEquals(50, (sentBytes - before) / 1200.0, 1);
+        assertEquals(50, (sentBytes - before) / 1420.0, 1);
     }
 }

@@ -192,7 +192,7 @@ class VxlanPathTest {
             long firstEcho = echoes;
             finder.run(nowNanos);
             for (long i = firstEcho; i < echoes; i++) {
-                finder.echoed(i, IpAddress.parse("fd00::2"), nowNanos);
+                finder.echoed(i, List.of(IpAddress.parse("fd00::2")), nowNanos);
             }
             for (int i = first; i < probed.size(); i++) {
                 if (open && probed.get(i).port() == VxlanDevice.PORT) {
