@@ -16,6 +16,7 @@ import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.PathSide;
 import warren.control.Step;
+import warren.net.IpAddress;
 
 /// Explains the path to a peer, or to a container there. [Assessment] says why the peer does not
 /// answer; this adds the path MTU and the container. Pure.
@@ -124,8 +125,16 @@ record Diagnosis(
         return address == null || reached
                 ? null
                 : atEitherEnd()
+                        .filter(
+                                it ->
+                                        !isIpv4(address)
+                                                || !ProblemCode.FIREWALL_DROPS_NDP.matches(it))
                         .findFirst()
                         .orElseGet(() -> silence != null ? silence : containerSilent(address));
+    }
+
+    private static boolean isIpv4(String address) {
+        return IpAddress.parse(address).isV4();
     }
 
     /// Drops at the tunnel's port count only as the cause of a silent peer.
@@ -189,7 +198,7 @@ record Diagnosis(
         return path.selected instanceof SelectedPath.Vxlan
                 ? ProblemCode.VXLAN_BLOCKED.of(
                         "container traffic uses VXLAN, which appears to be blocked",
-                        "open UDP 4789 between "
+                        "open UDP 4789 and allow VXLAN between "
                                 + own.node()
                                 + " and "
                                 + peer.name()

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics;
 
-import warren.net.IpAddress;
 import java.util.List;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SelectedPath;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.control.Step;
+import warren.net.IpAddress;
 
 /// Interprets other members' attempts to connect to this node's join port. A failed attempt shows
 /// that the port is blocked only if the network of neither node can explain the failure. Pure.
@@ -41,10 +41,12 @@ final class JoinPortCheck {
     /// Whether a router may refuse a connection to one of a peer's addresses, so that a refusal
     /// does not show that the peer's host is up.
     ///
-    /// @param firewalled whether the connection crosses a firewall that keeps this node on WebSocket
+    /// @param firewalled whether the connection crosses a firewall that keeps this node on
+    ///     WebSocket
     static boolean mayRouterRefuse(NodeContent peer, IpAddress address, boolean firewalled) {
         return firewalled
-                || (isBehindNat(peer) && peer.endpoints().getLast().host().equals(address.toString()));
+                || (isBehindNat(peer)
+                        && peer.endpoints().getLast().host().equals(address.toString()));
     }
 
     /// Makes the failures that prove nothing inconclusive.

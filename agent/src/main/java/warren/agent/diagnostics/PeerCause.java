@@ -157,7 +157,9 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
             }
             return peer.has(Fact.FILTERED)
                     ? PathFaults.filtered(silence(), entryPoint())
-                    : unknown(silence() + ", though its agent runs and UDP passes", "");
+                    : unknown(
+                            silence() + ", though its agent runs and UDP passes",
+                            "run `warren status` in 15 s, when the path has been checked; if the cause is still unknown, ");
         }
         String port = "UDP " + peer.port();
         PathSide remote = peer.remote();

@@ -16,6 +16,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
+import warren.agent.problem.NameList;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -156,10 +157,19 @@ record TargetResolver(
         return null;
     }
 
-    private static RefusedException notFound(String wanted) {
+    private RefusedException notFound(String wanted) {
+        NetworkMap now = map.get();
+        List<String> unreachable =
+                now.peers().stream()
+                        .filter(peer -> !now.carriesTraffic(peer.id()))
+                        .map(peer -> peer.record().name())
+                        .toList();
         return Refusal.of(
                 "no node or container named " + wanted,
-                "see `warren peers` and `warren containers`, which also lists devices until they expire");
+                unreachable.isEmpty()
+                        ? "see `warren peers` and `warren containers`, which also lists devices until they expire"
+                        : "this node may lack the names of containers on %s, which it does not reach; see `warren status`"
+                                .formatted(NameList.of(unreachable, 3)));
     }
 
     private Target at(IpAddress address) throws RefusedException {

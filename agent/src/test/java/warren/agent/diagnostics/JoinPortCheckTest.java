@@ -32,6 +32,7 @@ class JoinPortCheckTest {
                                         new HostPort("198.51.100.7", 51820)))
                         .withRelays(hasRelay ? List.of(new NodeId(0, 1)) : List.of());
         assertEquals(
-                expected, JoinPortCheck.mayRouterRefuse(peer, IpAddress.parse(address), firewalled));
+                expected,
+                JoinPortCheck.mayRouterRefuse(peer, IpAddress.parse(address), firewalled));
     }
 }

@@ -70,12 +70,35 @@ class TunnelHealthTest {
     }
 
     @Test
+    void whyForAnUnknownNameMentionsUnreachablePeers() {
+        agents.network().filterTunnels(0);
+        pass(30);
+        RefusedException refusal =
+                assertThrows(
+                        RefusedException.class,
+                        () -> a.daemon().node().why(new WhyRequest(null, "db")));
+        String line = refusal.problem().line();
+        assertTrue(line.contains("containers on b, which it does not reach"), line);
+    }
+
+    @Test
     void aJoinOverTcpRevivesNoPeer() throws IOException {
         agents.network().filterTunnels(0);
         pass(30);
         for (int second = 0; second < 120; second++) {
             assertEquals("dead", peer().state(), "after " + second + " s");
             pass(1);
+        }
+    }
+
+    @Test
+    void aJoinOverTcpRevivesNoPeerWhoseRecordHasChanged() throws IOException {
+        agents.network().filterTunnels(0);
+        pass(30);
+        b.restart();
+        for (int second = 0; second < 60; second++) {
+            pass(1);
+            assertEquals("dead", peer().state(), "after " + second + " s");
         }
     }
 

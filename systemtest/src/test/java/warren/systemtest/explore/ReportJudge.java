@@ -74,7 +74,8 @@ final class ReportJudge {
         Explanation doctor = reports.doctor(node);
         boolean justified =
                 !doctor.findings().isEmpty()
-                        && doctor.findings().stream().allMatch(it -> blame.holdsWithoutFault(node, it));
+                        && doctor.findings().stream()
+                                .allMatch(it -> blame.holdsWithoutFault(node, it));
         if (!doctor.good() && !justified) {
             add(
                     Violation.Rule.UNHEALTHY,
