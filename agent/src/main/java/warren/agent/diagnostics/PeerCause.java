@@ -192,6 +192,12 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                     "start its agent with `systemctl start warren`; if that runs, a firewall rejects Warren, so run `warren doctor` there"
                             + (isGone() ? "; if it has left the cluster, " + runForget() : ""));
         }
+        if (!peer.silentRelays().isEmpty()) { // the peer itself may well be running
+            String relay = peer.silentRelays().getFirst();
+            return ProblemCode.PEER_UNREACHABLE.of(
+                    silence() + ", and this node does not reach its relay " + relay + " either",
+                    "run `warren why " + relay + "`");
+        }
         return unknown(silence(), "check that its host is running and connected, and ");
     }
 

@@ -17,6 +17,7 @@ import warren.control.PathSide;
 /// @param route what is wrong with this host's routes to it; null if nothing is
 /// @param secrets what join exchanges showed about its cluster secrets; null if no mismatch
 /// @param unresolved the host names among its endpoints for which this host gets no address
+/// @param silentRelays the names of its relays if this node reaches none of them; otherwise empty
 /// @param successor the node, possibly this one, that now advertises its endpoints; null if none
 ///     does
 /// @param remote what its agent reports, asked directly or through another member; null if it could
@@ -30,6 +31,7 @@ record PeerEvidence(
         @Nullable Finding route,
         @Nullable Finding secrets,
         List<String> unresolved,
+        List<String> silentRelays,
         @Nullable NodeRecord successor,
         @Nullable PathSide remote) {
     /// What a test can establish.
@@ -66,6 +68,7 @@ record PeerEvidence(
     PeerEvidence {
         facts = Set.copyOf(facts);
         unresolved = List.copyOf(unresolved);
+        silentRelays = List.copyOf(silentRelays);
     }
 
     boolean has(Fact fact) {

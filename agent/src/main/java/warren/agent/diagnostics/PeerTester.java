@@ -165,8 +165,17 @@ record PeerTester(
                 route,
                 rejoiner.explain(peer.id()),
                 List.copyOf(unresolved),
+                silentRelays(peer),
                 shared.successor(),
                 side == null ? forwarded.value() : side);
+    }
+
+    private List<String> silentRelays(Member peer) {
+        NetworkMap now = map.get();
+        List<NodeId> relays = peer.record().content().relays();
+        return relays.stream().anyMatch(now::carriesTraffic)
+                ? List.of()
+                : relays.stream().map(now::name).toList();
     }
 
     private List<Member> answering() {

@@ -32,6 +32,9 @@ import warren.control.Step;
 class AssessmentTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
 
+    /// Among the facts, represents a peer whose only relay is unreachable.
+    private static final String RELAY_SILENT = "RELAY_SILENT";
+
     /// Among the facts, represents a refused join exchange.
     private static final String REFUSED = "OTHER_SECRET";
 
@@ -68,7 +71,7 @@ class AssessmentTest {
                 peer.record().name(),
                 51820,
                 words(facts)
-                        .filter(fact -> !fact.equals(REFUSED))
+                        .filter(fact -> !fact.equals(REFUSED) && !fact.equals(RELAY_SILENT))
                         .map(PeerEvidence.Fact::valueOf)
                         .collect(Collectors.toSet()),
                 null,
@@ -76,6 +79,7 @@ class AssessmentTest {
                         ? findings("SECRET_MISMATCH").getFirst()
                         : null,
                 unresolved,
+                words(facts).anyMatch(RELAY_SILENT::equals) ? List.of("hub") : List.of(),
                 successor,
                 remote);
     }
@@ -156,6 +160,7 @@ class AssessmentTest {
     # facts | unresolved name | another node has its address | reported | text
     PROBE_LOST | home.test | false | endpoint-unresolved | home.test does not resolve
     JOIN_PORT_REFUSED | home.test | false | peer-agent-down | refuses connections
+    RELAY_SILENT | | false | peer-unreachable | its relay hub either; run `warren why hub`
     PROBE_LOST | | true | peer-replaced | `warren forget n1`
     PROBE_LOST STILL_SENDING | | true | udp-blocked | its packets
     """)
@@ -263,8 +268,8 @@ class AssessmentTest {
             Finding route = i == 0 ? detour : null;
             tested.add(
                     new PeerEvidence(
-                            peer, NOW, "n" + i, 51820, Set.of(), route, null, List.of(), null,
-                            null));
+                            peer, NOW, "n" + i, 51820, Set.of(), route, null, List.of(), List.of(),
+                            null, null));
         }
         assertEquals(detour, assess(null, 0, tested).getFirst());
     }

@@ -84,6 +84,7 @@ class DiagnosisTest {
                         null,
                         null,
                         List.of(),
+                        List.of(),
                         null,
                         remote);
         return new Diagnosis(
