@@ -25,12 +25,18 @@ final class FailedEndpoints {
     /// How long a failure is still reported after its retry was due.
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /// After this many tests without any reply, an endpoint is taken to be gone.
+    private static final int SILENT_TESTS = 3;
+
     private static final class Failure {
         private long failedNanos;
         private boolean repaired;
 
         /// False once a shortened backoff was in vain, until [FilterWatch] detects the filter.
         private boolean detectable = true;
+
+        /// How many of [FilterWatch]'s tests in a row got no reply at all.
+        private int silentTests;
     }
 
     private final Map<Endpoint, Failure> failures = BoundedMap.byAge(8);
@@ -41,7 +47,10 @@ final class FailedEndpoints {
     private long lastNanos;
     private boolean retried;
 
-    /// The endpoint for which [FilterWatch] has cut the current backoff short; null if none.
+    /// Whether [FilterWatch] has cut the current backoff short.
+    private boolean shortened;
+
+    /// The endpoint whose filter is gone, and which is therefore retried first; null if none.
     private @Nullable Endpoint cleared;
 
     /// The result of a retry while another path worked, which rules out the peer as the cause.
@@ -50,14 +59,18 @@ final class FailedEndpoints {
     /// @param trial whether another path worked until this one was tried
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
-        if (trial || failure.repaired || count == 0) {
+        boolean blamedByTrial = trial && reason.blamesPath();
+        confirmed = blamedByTrial && count > 0 ? reason : null;
+        if (blamedByTrial && count == 0) {
+            count = 2; // the short backoff is for failures that the peer may have caused
+        } else if (trial || failure.repaired || count == 0) {
             count = Math.min(count + 1, BACKOFF_SECONDS.length);
         }
         failure.failedNanos = nowNanos;
         failure.repaired = false;
-        confirmed = trial && count > 1 && reason.blamesPath() ? reason : null;
         lastNanos = nowNanos;
         retried = false;
+        shortened = false;
         cleared = null;
     }
 
@@ -74,6 +87,8 @@ final class FailedEndpoints {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
             failure.repaired = true;
+            failure.detectable = true;
+            failure.silentTests = 0;
         }
     }
 
@@ -87,8 +102,7 @@ final class FailedEndpoints {
     }
 
     private long retryNanos() {
-        return lastNanos
-                + TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[cleared == null ? count - 1 : 0]);
+        return lastNanos + TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[shortened ? 0 : count - 1]);
     }
 
     /// @param urgent whether no path works. There is no traffic to protect then, so only the
@@ -119,16 +133,26 @@ final class FailedEndpoints {
 
     /// The endpoints whose retry [#filterGone] could bring forward.
     List<Endpoint> inLongBackoff(long nowNanos) {
-        return count > 1 && cleared == null && retryNanos() - nowNanos > 0
+        return count > 1 && !shortened && retryNanos() - nowNanos > 0
                 ? failures.keySet().stream().filter(this::contains).toList()
                 : List.of();
     }
 
-    /// Notes that [DisguisedProbe]s to an endpoint were lost.
+    /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has
+    /// expired, so that its filter can no longer be watched. This shortens one backoff.
+    void unanswered(Endpoint endpoint) {
+        Failure failure = failures.get(endpoint);
+        if (failure != null && ++failure.silentTests == SILENT_TESTS) {
+            shortened = true;
+        }
+    }
+
+    /// Notes that [DisguisedProbe]s to an endpoint were lost, while a plain probe passed.
     void filterSeen(Endpoint endpoint) {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
             failure.detectable = true;
+            failure.silentTests = failure.silentTests < SILENT_TESTS ? 0 : failure.silentTests;
         }
     }
 
@@ -138,6 +162,7 @@ final class FailedEndpoints {
         Failure failure = failures.get(endpoint);
         if (failure != null && failure.detectable) {
             failure.detectable = false;
+            shortened = true;
             cleared = endpoint;
         }
     }

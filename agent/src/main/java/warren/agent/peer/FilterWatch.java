@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
 /// Notices when a filter on a direct path has been removed, so that the path is retried before its
@@ -24,6 +25,9 @@ final class FilterWatch {
 
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 4;
+
+    /// A test also has a plain probe, and one that resembles a handshake.
+    private static final int PROBES = DATA_PROBES + 2;
 
     private record Test(Peer peer, Endpoint endpoint, Set<Long> unanswered) {}
 
@@ -44,7 +48,12 @@ final class FilterWatch {
             return;
         }
         if (running != null) {
-            running.peer.path().failed().filterSeen(running.endpoint);
+            FailedEndpoints failed = running.peer.path().failed();
+            if (running.unanswered.size() < PROBES) {
+                failed.filterSeen(running.endpoint);
+            } else {
+                failed.unanswered(running.endpoint);
+            }
             running = null;
         }
         if (waiting.isEmpty() && periodNanos - nowNanos <= 0) {
@@ -53,6 +62,7 @@ final class FilterWatch {
         }
         Test test = waiting.poll();
         if (test != null) {
+            send(test, Probe.LENGTH);
             send(test, ProbeLengths.HANDSHAKE);
             for (int i = 0; i < DATA_PROBES; i++) {
                 send(test, ProbeLengths.DATA);

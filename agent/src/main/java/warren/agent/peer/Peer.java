@@ -35,7 +35,7 @@ final class Peer {
     /// @param outside this node's public endpoint as the peer sees it; null without a NAT
     /// @param awaited whether the first endpoint is still being probed for
     /// @param cutOff whether the peer is running, but this node does not reach it
-    /// @param mtu as measured; 0 if unknown
+    /// @param mtu as measured, or 0 if unknown; on an indirect path, the MTU inside the tunnel
     record Summary(
             @Nullable Endpoint at,
             @Nullable NodeId relay,
@@ -86,6 +86,7 @@ final class Peer {
     private @Nullable Endpoint seenByRelay;
     private @Nullable ProbeSession session;
     private @Nullable VxlanPath vxlan;
+    private boolean narrowRelay;
 
     Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, long nowNanos) {
         this.topology = topology;
@@ -114,10 +115,18 @@ final class Peer {
     }
 
     /// The size of the packets that the path must carry. MTU discovery cannot go lower, and does
-    /// not run on indirect paths.
+    /// not run on indirect paths, which therefore have this size as their MTU.
     int usefulSize() {
         PeerPath.Kind kind = path.kind();
-        return kind != null && !kind.isDirectUdp() ? HostNetwork.MIN_MTU : TunnelCheck.USEFUL_SIZE;
+        return kind == null || kind.isDirectUdp() || (kind.isRelay() && narrowRelay)
+                ? TunnelCheck.USEFUL_SIZE
+                : HostNetwork.MIN_MTU;
+    }
+
+    /// Lowers the MTU of a relayed path that loses large packets. A leg that carries only the
+    /// smallest supported path MTU is still good for IPv4.
+    void narrowRelay() {
+        narrowRelay |= path.isRelayed();
     }
 
     PeerEndpoints endpoints() {
@@ -236,6 +245,8 @@ final class Peer {
         if (!path.works() && summary.works()) {
             answering.clear();
         }
+        boolean indirect = at != null && !kind(at).isDirectUdp();
+        narrowRelay &= indirect || path.isUnproven() || health.health().isFailure();
         Summary before = summary;
         summary =
                 new Summary(
@@ -250,7 +261,7 @@ final class Peer {
                         isAwaited(nowNanos),
                         health.health().blamesPath()
                                 || (endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS)),
-                        session == null ? 0 : session.mtu(),
+                        indirect ? usefulSize() : session == null ? 0 : session.mtu(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
                         vxlan != null && vxlan.isBlocked(nowNanos),
                         health.health(),
@@ -275,10 +286,10 @@ final class Peer {
 
     SelectedPath selected() {
         if (summary.at != null && Loopback.role(summary.at) != null) {
-            return new SelectedPath.WebSocket(summary.at, summary.relay, HostNetwork.MIN_MTU);
+            return new SelectedPath.WebSocket(summary.at, summary.relay, summary.mtu);
         }
         if (summary.at != null && summary.relay != null) {
-            return new SelectedPath.Relayed(summary.at, summary.relay, HostNetwork.MIN_MTU);
+            return new SelectedPath.Relayed(summary.at, summary.relay, summary.mtu);
         }
         List<Endpoint> candidates = summary.awaited ? List.of() : endpoints.direct();
         IpAddress remote = summary.vxlan;

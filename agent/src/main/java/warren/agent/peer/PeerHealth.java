@@ -156,6 +156,7 @@ final class PeerHealth {
             passed(nowNanos);
             return;
         }
+        boolean peerWorked = !health.isFailure();
         // A relay forwards no probes, so the filter that was found on the direct path looks like
         // silence there.
         boolean sameFilter =
@@ -166,7 +167,7 @@ final class PeerHealth {
             health = reason;
         }
         if (reason.isFailure()) {
-            path.checkFailed(reason, nowNanos);
+            path.checkFailed(reason, peerWorked, nowNanos);
         } else {
             path.checkPassed(nowNanos);
         }

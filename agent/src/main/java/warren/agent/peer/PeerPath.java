@@ -256,10 +256,13 @@ final class PeerPath {
     }
 
     /// Notes that they do not. A WebSocket connection filters nothing, so it is never blamed.
-    void checkFailed(TunnelHealth reason, long nowNanos) {
+    ///
+    /// @param peerWorked whether the peer's previous check passed. If not, a failed trial says more
+    ///     about the peer than about the endpoint
+    void checkFailed(TunnelHealth reason, boolean peerWorked, long nowNanos) {
         Endpoint previous = beforeTrial;
         if (current != null && previous != null) {
-            failed.failed(current, reason, true, nowNanos);
+            failed.failed(current, reason, peerWorked, nowNanos);
             fallBackTo(previous, nowNanos);
         } else if (current != null && reason.blamesPath() && kind() != Kind.WEBSOCKET) {
             failed.failed(current, reason, false, nowNanos);

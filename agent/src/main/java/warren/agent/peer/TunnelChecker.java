@@ -123,6 +123,9 @@ final class TunnelChecker {
             peer.health().failed(failure, nowNanos);
             return;
         }
+        if (check.suspicion() == TunnelHealth.SMALL_ONLY) {
+            peer.narrowRelay();
+        }
         Round round = check.next();
         for (int i = 0; i < round.large(); i++) {
             echo(new Request(peer, check, round, Reply.LARGE), peer.usefulSize());

@@ -58,6 +58,43 @@ class FailedEndpointsTest {
     }
 
     @Test
+    void anEndpointThatStopsAnsweringShortensOneBackoff() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        for (int start : new int[] {20, 100}) {
+            failed.failed(IPV4, FILTERED, true, at(start));
+            failed.filterSeen(IPV4);
+            for (int test = 0; test < 3; test++) {
+                failed.unanswered(IPV4);
+            }
+            assertEquals(start == 20, failed.mayTry(IPV6, false, at(start + 15)));
+        }
+    }
+
+    @Test
+    void probesShortenAnotherBackoffOnlyAfterTheyWereLostOrRight() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        assertTrue(isShortened(20));
+        assertFalse(isShortened(40));
+        failed.filterSeen(IPV4);
+        assertTrue(isShortened(60));
+        failed.passed(IPV4);
+        assertTrue(isShortened(80));
+    }
+
+    private boolean isShortened(int seconds) {
+        failed.failed(IPV4, FILTERED, true, at(seconds));
+        failed.filterGone(IPV4);
+        return failed.mayTry(IPV4, false, at(seconds + 15));
+    }
+
+    @Test
+    void aFirstFailureInATrialSkipsTheShortBackoff() {
+        failed.failed(IPV4, FILTERED, true, at(0));
+        assertFalse(failed.mayTry(IPV4, false, at(119)));
+        assertNull(failed.confirmed(at(1)));
+    }
+
+    @Test
     void oldFailuresAreForgotten() {
         failed.failed(IPV4, FILTERED, false, at(0));
         failed.failed(IPV4, FILTERED, true, at(20));

@@ -152,8 +152,9 @@ class FilteredPathSimulationTest {
         pass(random.nextBoolean() ? 0 : 60 + random.nextInt(20));
         install(filter, hub, member);
         pass(30);
-        assertEquals(0, assertTrafficFlows(120, member), describe(member));
-        assertEquals(2, assertTrafficFlows(1000, hub), describe(hub));
+        assertEquals(0, assertTrafficFlows(200, member), describe(member));
+        // The third and fourth trials come 435 s and 1035 s after the first failure.
+        assertEquals(2, assertTrafficFlows(900, hub), describe(hub));
         assertEquals(filter.symptom(), filtered.describe(hub).avoided(), describe(hub));
         assertReturnsToDirectPaths(40);
     }
@@ -222,7 +223,7 @@ class FilteredPathSimulationTest {
         install(filter, hub, member);
         pass(60);
         assertFalse(history.toString().contains("ECHOES_DROPPED"), describe(hub));
-        assertEquals(TunnelHealth.FILTERED, hub.describe(filtered).health(), describe(hub));
+        assertTrue(history.toString().contains("from the hub [Direct, FILTERED]"), describe(hub));
     }
 
     @Test
@@ -239,7 +240,8 @@ class FilteredPathSimulationTest {
             pass(1);
             direct += filtered.path(hub).isIndirect() ? 0 : 1;
         }
-        assertTrue(direct <= 12, describe(hub));
+        // About one trial in a hundred passes by chance, and the next check has to undo it.
+        assertTrue(direct <= 60, describe(hub));
     }
 
     @Test
@@ -270,6 +272,20 @@ class FilteredPathSimulationTest {
                                 || (wireguard && pair.contains(from) && pair.contains(to)));
         pass(30);
         assertTrue(filtered.reaches(member), describe(member));
+    }
+
+    @Test
+    void aRelayWithTheSmallestPathMtuCarriesTraffic() {
+        cluster(false);
+        pass(60);
+        IpAddress relay = hub.router().address();
+        internet.filter(
+                (from, to, wireguard, size) ->
+                        from.equals(relay) || to.equals(relay) ? wireguard && size > 1200 : true);
+        pass(30);
+        assertEquals(0, assertTrafficFlows(120, member), describe(member));
+        assertEquals(1200, filtered.path(member).mtu(), describe(member));
+        assertEquals(1200, member.path(filtered).mtu(), describe(member));
     }
 
     @Test

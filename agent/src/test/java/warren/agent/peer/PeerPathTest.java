@@ -122,9 +122,22 @@ class PeerPathTest {
 
         observe(FAR, ++received, sent);
         assertTrue(path.isOnTrial());
-        path.checkFailed(TunnelHealth.SMALL_ONLY, nowNanos);
+        path.checkFailed(TunnelHealth.SMALL_ONLY, true, nowNanos);
 
         assertEquals(RELAY, path.pending());
+        assertEquals(TunnelHealth.SMALL_ONLY, path.failed().confirmed(nowNanos));
+    }
+
+    @Test
+    void aTrialConfirmsNoFilterWhileThePeerFailsOnEveryPath() {
+        working = Set.of(RELAY);
+        pass(10);
+        path.leftFailing(FAR, TunnelHealth.FILTERED, nowNanos);
+
+        observe(FAR, ++received, sent);
+        path.checkFailed(TunnelHealth.FILTERED, false, nowNanos);
+
+        assertNull(path.failed().confirmed(nowNanos));
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest.explore;
 
+import java.util.List;
+
 /// Decides which traffic has a supported path. Traffic without one may still pass, for example
 /// through a hole that was punched before the relay failed.
 record Connectivity(World world) {
@@ -48,15 +50,25 @@ record Connectivity(World world) {
                                         .anyMatch(relay -> relays(relay, one, other))));
     }
 
-    /// Whether a filter at one end drops tunnel packets of IPv6's smallest MTU. IPv4 can use less.
+    /// Whether a filter at one end, or at a possible relay, drops tunnel packets of IPv6's smallest
+    /// MTU. IPv4 can use less.
     boolean isTooSmallForIpv6(Flow flow) {
+        boolean direct =
+                udp(world.node(flow.from().node()), world.node(flow.to().node()), Service.TUNNEL);
         return !flow.from().node().equals(flow.to().node())
                 && world.faults().stream()
                         .filter(
                                 it ->
                                         it.injects(FaultKind.DROP_LARGE)
-                                                && flow.nodes().contains(it.node()))
-                        .filter(it -> flow.nodes().contains(it.option("peer", it.node())))
+                                                && (!direct
+                                                        || flow.nodes()
+                                                                .containsAll(
+                                                                        List.of(
+                                                                                it.node(),
+                                                                                it.option(
+                                                                                        "peer",
+                                                                                        it
+                                                                                                .node())))))
                         .mapToInt(it -> Integer.parseInt(it.option("above", "0")))
                         .anyMatch(limit -> limit >= USEFUL_SIZE && limit < FULL_SIZE);
     }
