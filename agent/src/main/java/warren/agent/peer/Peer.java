@@ -129,6 +129,15 @@ final class Peer {
         narrowRelay |= path.isRelayed();
     }
 
+    boolean hasNarrowRelay() {
+        return narrowRelay && path.isRelayed();
+    }
+
+    /// Undoes [#narrowRelay].
+    void widenRelay() {
+        narrowRelay = false;
+    }
+
     PeerEndpoints endpoints() {
         return endpoints;
     }

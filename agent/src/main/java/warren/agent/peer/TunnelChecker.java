@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
+import warren.agent.kernel.HostNetwork;
 import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
@@ -43,6 +44,9 @@ final class TunnelChecker {
     private final Runnable onTrouble;
     private final Map<Long, Request> pendingEchoes = BoundedMap.byAge(MAX_PENDING);
     private final Map<Long, Request> pendingProbes = BoundedMap.byAge(MAX_PENDING);
+
+    /// The requests that test whether a narrowed relay carries its usual MTU again.
+    private final Map<Long, Peer> pendingWide = BoundedMap.byAge(MAX_PENDING);
 
     private long roundNanos;
     private long idleNanos;
@@ -131,6 +135,9 @@ final class TunnelChecker {
             echo(new Request(peer, check, round, Reply.LARGE), peer.usefulSize());
         }
         if (!round.diagnoses()) {
+            if (peer.hasNarrowRelay()) {
+                pendingWide.put(send(peer, HostNetwork.MIN_MTU, false), peer);
+            }
             return;
         }
         echo(new Request(peer, check, round, Reply.SMALL), 0);
@@ -167,8 +174,14 @@ final class TunnelChecker {
         return alertedUntilNanos - nowNanos > 0;
     }
 
-    /// Handles the reply to an echo request, and returns whether it has ended a check.
+    /// Handles the reply to an echo request, and returns whether it has ended a check or changed
+    /// a path's MTU.
     boolean echoed(long number, long nowNanos) {
+        Peer widened = pendingWide.remove(number);
+        if (widened != null) {
+            widened.widenRelay();
+            return true;
+        }
         Request request = pendingEchoes.remove(number);
         return request != null && answered(request, nowNanos);
     }

@@ -286,6 +286,10 @@ class FilteredPathSimulationTest {
         assertEquals(0, assertTrafficFlows(120, member), describe(member));
         assertEquals(1200, filtered.path(member).mtu(), describe(member));
         assertEquals(1200, member.path(filtered).mtu(), describe(member));
+
+        internet.filter((from, to, _, _) -> !from.equals(relay) && !to.equals(relay));
+        pass(15);
+        assertEquals(1280, filtered.path(member).mtu(), describe(member));
     }
 
     @Test
