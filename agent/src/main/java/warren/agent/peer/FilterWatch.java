@@ -3,13 +3,10 @@ package warren.agent.peer;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
-import warren.agent.host.ProbeSocket;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
@@ -29,16 +26,18 @@ final class FilterWatch {
     /// A test also has a plain probe, and one that resembles a handshake.
     private static final int PROBES = DATA_PROBES + 2;
 
-    private record Test(Peer peer, Endpoint endpoint, Set<Long> unanswered) {}
+    /// @param queuedNanos tells a test from earlier ones, whose replies may arrive late
+    private record Test(Peer peer, Endpoint endpoint, long queuedNanos) {}
 
-    private final PathFinder.Outbox probes;
+    private final CheckRequests requests;
     private final Queue<Test> waiting = new ArrayDeque<>();
     private @Nullable Test running;
+    private int replies;
     private long testNanos;
     private long periodNanos;
 
-    FilterWatch(PathFinder.Outbox probes, long nowNanos) {
-        this.probes = probes;
+    FilterWatch(CheckRequests requests, long nowNanos) {
+        this.requests = requests;
         this.testNanos = nowNanos;
         this.periodNanos = nowNanos;
     }
@@ -49,7 +48,7 @@ final class FilterWatch {
         }
         if (running != null) {
             FailedEndpoints failed = running.peer.path().failed();
-            if (running.unanswered.size() < PROBES) {
+            if (replies > 0) {
                 failed.filterSeen(running.endpoint);
             } else {
                 failed.unanswered(running.endpoint);
@@ -68,6 +67,7 @@ final class FilterWatch {
                 send(test, ProbeLengths.DATA);
             }
             running = test;
+            replies = 0;
             testNanos = nowNanos + TEST_NANOS;
         }
     }
@@ -75,25 +75,23 @@ final class FilterWatch {
     private void enqueue(Peer peer, long nowNanos) {
         for (Endpoint endpoint : peer.path().failed().inLongBackoff(nowNanos)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
-                waiting.add(new Test(peer, endpoint, new HashSet<>()));
+                waiting.add(new Test(peer, endpoint, nowNanos));
             }
         }
     }
 
     private void send(Test test, int length) {
-        test.unanswered.add(probes.send(test.peer, test.endpoint, ProbeSocket.HOPS, length));
-    }
-
-    /// Handles the reply to any probe.
-    void answered(Peer peer, long counter) {
-        Test test = running;
-        if (test != null
-                && test.peer.equals(peer)
-                && test.unanswered.remove(counter)
-                && test.unanswered.isEmpty()) {
-            running = null;
-            peer.path().failed().filterGone(test.endpoint);
-        }
+        requests.probe(
+                test.peer,
+                test.endpoint,
+                length,
+                (_, _) -> {
+                    if (test.equals(running) && ++replies == PROBES) {
+                        running = null;
+                        test.peer.path().failed().filterGone(test.endpoint);
+                    }
+                    return false;
+                });
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.

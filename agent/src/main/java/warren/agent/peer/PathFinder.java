@@ -74,6 +74,7 @@ final class PathFinder {
     private final RelaySelector selector = new RelaySelector(relays, relayEndpoints, peers);
     private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
     private final EntryPoints entryPoints;
+    private final CheckRequests requests;
     private final TunnelChecker checker;
     private final VxlanChecker vxlanChecker;
     private final FilterWatch filterWatch;
@@ -95,9 +96,10 @@ final class PathFinder {
             long nowNanos) {
         this.outbox = outbox;
         this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), nowNanos);
-        this.checker = new TunnelChecker(echoes, outbox, entryPoints::requestChecks, nowNanos);
-        this.vxlanChecker = new VxlanChecker(echoes, outbox, nowNanos);
-        this.filterWatch = new FilterWatch(outbox, nowNanos);
+        this.requests = new CheckRequests(outbox, echoes);
+        this.checker = new TunnelChecker(requests, entryPoints::requestChecks, nowNanos);
+        this.vxlanChecker = new VxlanChecker(requests, nowNanos);
+        this.filterWatch = new FilterWatch(requests, nowNanos);
         this.startNanos = nowNanos;
         this.recomputeNanos = nowNanos;
         this.trustKnownNanos = nowNanos;
@@ -208,7 +210,7 @@ final class PathFinder {
     ///
     /// @param addresses see [EchoOutbox.Receiver]
     boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
-        return checker.echoed(number, nowNanos) || vxlanChecker.echoed(number, addresses, nowNanos);
+        return requests.echoed(number, addresses, nowNanos);
     }
 
     /// See [TunnelChecker#isAlerted].
@@ -256,15 +258,12 @@ final class PathFinder {
         Endpoint seen = Objects.requireNonNull(reply.seen());
         PendingProbe request = pending.get(counter);
         if (request == null) { // another kind of probe, or a replay: it changes no endpoint
-            checker.probeAnswered(peer, counter, reply.size(), nowNanos);
-            filterWatch.answered(peer, counter);
+            boolean due = requests.probeAnswered(peer, reply, nowNanos);
             Endpoint at = from.withoutSource();
             if (at.equals(peer.path().current())) {
                 changed |= peer.reached(at, seen, nowNanos);
             }
-            return peer.vxlan() != null
-                    && Objects.requireNonNull(topology).underlay().has(seen.address()) // no NAT
-                    && vxlanChecker.probeAnswered(peer, counter, nowNanos);
+            return due;
         }
         if (!request.peer().equals(peer.id())) {
             return false;

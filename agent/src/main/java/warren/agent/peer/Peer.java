@@ -35,7 +35,8 @@ final class Peer {
     /// @param outside this node's public endpoint as the peer sees it; null without a NAT
     /// @param awaited whether the first endpoint is still being probed for
     /// @param cutOff whether the peer is running, but this node does not reach it
-    /// @param mtu as measured, or 0 if unknown; on an indirect path, the MTU inside the tunnel
+    /// @param pathMtu the measured MTU of a direct path; 0 if unknown
+    /// @param usefulSize see [Peer#usefulSize]
     record Summary(
             @Nullable Endpoint at,
             @Nullable NodeId relay,
@@ -45,7 +46,8 @@ final class Peer {
             @Nullable Endpoint outside,
             boolean awaited,
             boolean cutOff,
-            int mtu,
+            int pathMtu,
+            int usefulSize,
             @Nullable IpAddress vxlan,
             boolean vxlanBlocked,
             TunnelHealth health,
@@ -79,6 +81,7 @@ final class Peer {
                     false,
                     false,
                     0,
+                    TunnelCheck.USEFUL_SIZE,
                     null,
                     false,
                     TunnelHealth.PRESUMED,
@@ -236,6 +239,11 @@ final class Peer {
         return Loopback.role(at) == null && answering.add(at);
     }
 
+    /// Whether a source endpoint that the peer has reported has an address of this host.
+    boolean seesOwnAddress(Endpoint source) {
+        return topology.underlay().has(source.address());
+    }
+
     /// Whether the peer sees an address of this host although there are routers between them.
     boolean seesNoNat() {
         Endpoint at = summary.at();
@@ -264,13 +272,12 @@ final class Peer {
                         path.pending(),
                         path.activity().sessionEndpoint(),
                         path.works() && !path.isUnproven(),
-                        outside == null || topology.underlay().has(outside.address())
-                                ? null
-                                : outside,
+                        outside == null || seesOwnAddress(outside) ? null : outside,
                         isAwaited(nowNanos),
                         health.health().blamesPath()
                                 || (endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS)),
-                        indirect ? usefulSize() : session == null ? 0 : session.mtu(),
+                        (indirect || session == null) ? 0 : session.mtu(),
+                        usefulSize(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
                         vxlan != null && vxlan.isBlocked(nowNanos),
                         health.health(),
@@ -295,10 +302,10 @@ final class Peer {
 
     SelectedPath selected() {
         if (summary.at != null && Loopback.role(summary.at) != null) {
-            return new SelectedPath.WebSocket(summary.at, summary.relay, summary.mtu);
+            return new SelectedPath.WebSocket(summary.at, summary.relay, summary.usefulSize);
         }
         if (summary.at != null && summary.relay != null) {
-            return new SelectedPath.Relayed(summary.at, summary.relay, summary.mtu);
+            return new SelectedPath.Relayed(summary.at, summary.relay, summary.usefulSize);
         }
         List<Endpoint> candidates = summary.awaited ? List.of() : endpoints.direct();
         IpAddress remote = summary.vxlan;
@@ -307,7 +314,9 @@ final class Peer {
         HostNetwork underlay = topology.underlay();
         int route = target == null ? underlay.mtuOfLinks() : underlay.mtuTo(target);
         // The host's own links may have changed since the measurement.
-        int mtu = HostNetwork.tunnelMtu(summary.mtu == 0 ? route : Math.min(summary.mtu, route));
+        int mtu =
+                HostNetwork.tunnelMtu(
+                        summary.pathMtu == 0 ? route : Math.min(summary.pathMtu, route));
         if (path.mayReturnToIndirect()) { // so that a failed trial resizes no container
             mtu = Math.min(mtu, HostNetwork.MIN_MTU);
         }

@@ -5,17 +5,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import warren.agent.host.Deadlines;
-import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
-import warren.cluster.node.BoundedMap;
 import warren.cluster.probe.Probe;
-import warren.net.Endpoint;
 
 /// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
 /// Confined to the `paths` loop.
@@ -32,21 +28,13 @@ final class TunnelChecker {
     /// Trials and entry points are exempt, because other traffic waits for their results.
     private static final int MAX_RUNNING = 32;
 
-    private static final int MAX_PENDING = 2048;
-
     /// How long an alert, sent or received, keeps [#isAlerted] true.
     private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
 
-    private final EchoOutbox echoes;
-    private final PathFinder.Outbox probes;
+    private final CheckRequests requests;
     private final Runnable onTrouble;
-    private final Map<Long, Request> pendingEchoes = BoundedMap.byAge(MAX_PENDING);
-    private final Map<Long, Request> pendingProbes = BoundedMap.byAge(MAX_PENDING);
-
-    /// The requests that test whether a narrowed relay carries its usual MTU again.
-    private final Map<Long, Peer> pendingWide = BoundedMap.byAge(MAX_PENDING);
 
     private long roundNanos;
     private long idleNanos;
@@ -54,9 +42,8 @@ final class TunnelChecker {
     private boolean working;
 
     /// @param onTrouble called while a running peer leaves large packets unanswered
-    TunnelChecker(EchoOutbox echoes, PathFinder.Outbox probes, Runnable onTrouble, long nowNanos) {
-        this.echoes = echoes;
-        this.probes = probes;
+    TunnelChecker(CheckRequests requests, Runnable onTrouble, long nowNanos) {
+        this.requests = requests;
         this.onTrouble = onTrouble;
         this.roundNanos = nowNanos;
         this.alertedUntilNanos = nowNanos;
@@ -136,29 +123,31 @@ final class TunnelChecker {
         }
         if (!round.diagnoses()) {
             if (peer.hasNarrowRelay()) {
-                pendingWide.put(send(peer, HostNetwork.MIN_MTU, false), peer);
+                requests.echo(
+                        peer,
+                        HostNetwork.MIN_MTU,
+                        false,
+                        (_, _) -> {
+                            peer.widenRelay();
+                            return true;
+                        });
             }
             return;
         }
         echo(new Request(peer, check, round, Reply.SMALL), 0);
-        Endpoint at = peer.path().current();
-        if (at != null && !peer.path().isRelayed()) { // a relay forwards no probes
-            int length = round.isLate() ? ProbeLengths.ALERT : Probe.LENGTH;
-            long counter = probes.send(peer, at, ProbeSocket.HOPS, length);
-            pendingProbes.put(counter, new Request(peer, check, round, Reply.PROBE));
-        }
+        Request probe = new Request(peer, check, round, Reply.PROBE);
+        requests.probeCurrent(
+                peer,
+                round.isLate() ? ProbeLengths.ALERT : Probe.LENGTH,
+                (reply, atNanos) -> probeAnswered(probe, reply, atNanos));
     }
 
     private void echo(Request request, int size) {
-        pendingEchoes.put(send(request.peer, size, request.round.toAgent()), request);
-    }
-
-    private long send(Peer peer, int size, boolean toAgent) {
-        ProbeSession session = peer.session();
-        if (session != null) {
-            session.discount(size);
-        }
-        return echoes.echo(peer.id(), size, toAgent);
+        requests.echo(
+                request.peer,
+                size,
+                request.round.toAgent(),
+                (_, nowNanos) -> answered(request, nowNanos));
     }
 
     /// Handles the peer's [ProbeLengths#ALERT]. The large packet shows the peer whether this
@@ -166,7 +155,7 @@ final class TunnelChecker {
     void alerted(Peer peer, long nowNanos) {
         alertedUntilNanos = nowNanos + ALERT_NANOS;
         peer.health().request();
-        long _ = send(peer, peer.usefulSize(), false);
+        requests.echo(peer, peer.usefulSize(), false, (_, _) -> false);
     }
 
     /// Whether a check at either end of a path needs the tunnel's current counters.
@@ -174,35 +163,17 @@ final class TunnelChecker {
         return alertedUntilNanos - nowNanos > 0;
     }
 
-    /// Handles the reply to an echo request, and returns whether it has ended a check or changed
-    /// a path's MTU.
-    boolean echoed(long number, long nowNanos) {
-        Peer widened = pendingWide.remove(number);
-        if (widened != null) {
-            widened.widenRelay();
-            return true;
+    private boolean probeAnswered(Request request, Probe reply, long nowNanos) {
+        if (request.round.isLate()) {
+            alertedUntilNanos = nowNanos + ALERT_NANOS;
+            request.check.packetsCross(
+                    reply.size() == ProbeLengths.RECEIVING
+                            && request.peer.path().activity().isReceiving(nowNanos));
         }
-        Request request = pendingEchoes.remove(number);
-        return request != null && answered(request, nowNanos);
+        return answered(request, nowNanos);
     }
 
-    /// Handles the reply to any probe.
-    ///
-    /// @param length the length field of the reply
-    void probeAnswered(Peer peer, long counter, int length, long nowNanos) {
-        Request request = pendingProbes.get(counter);
-        if (request != null && request.peer.equals(peer)) {
-            pendingProbes.remove(counter);
-            if (request.round.isLate()) {
-                alertedUntilNanos = nowNanos + ALERT_NANOS;
-                request.check.packetsCross(
-                        length == ProbeLengths.RECEIVING
-                                && peer.path().activity().isReceiving(nowNanos));
-            }
-            boolean _ = answered(request, nowNanos);
-        }
-    }
-
+    /// Returns whether the check has passed.
     private boolean answered(Request request, long nowNanos) {
         PeerHealth health = request.peer.health();
         health.update(request.peer.endpoints().alive(), nowNanos);

@@ -3,14 +3,11 @@ package warren.agent.peer;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import warren.agent.host.Deadlines;
-import warren.agent.host.ProbeSocket;
-import warren.cluster.node.BoundedMap;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -25,24 +22,15 @@ final class VxlanChecker {
     /// The shortest time between two turns of the same peer.
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int MAX_PENDING = 4096;
-
-    private record PendingProbe(Peer peer, LongConsumer onReply) {}
-
-    private final EchoOutbox echoes;
-    private final PathFinder.Outbox probes;
-    private final Map<Long, PendingProbe> pendingProbes = BoundedMap.byAge(MAX_PENDING);
-    private final Map<Long, LongConsumer> pendingPings = BoundedMap.byAge(MAX_PENDING);
-    private final Map<Long, Consumer<IpAddress>> pendingAddresses = BoundedMap.byAge(MAX_PENDING);
+    private final CheckRequests requests;
 
     private long roundNanos;
     private long turnNanos;
     private boolean hasPaths;
     private boolean working;
 
-    VxlanChecker(EchoOutbox echoes, PathFinder.Outbox probes, long nowNanos) {
-        this.echoes = echoes;
-        this.probes = probes;
+    VxlanChecker(CheckRequests requests, long nowNanos) {
+        this.requests = requests;
         this.roundNanos = nowNanos;
         this.turnNanos = nowNanos;
     }
@@ -91,34 +79,6 @@ final class VxlanChecker {
         return Objects.requireNonNull(peer.vxlan());
     }
 
-    /// Handles the reply to any echo request, and returns whether it was one of these.
-    ///
-    /// @param addresses see [EchoOutbox.Receiver]
-    boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
-        Consumer<IpAddress> asker = pendingAddresses.remove(number);
-        if (asker != null) {
-            addresses.forEach(asker);
-        }
-        LongConsumer pinger = pendingPings.remove(number);
-        if (pinger != null) {
-            pinger.accept(nowNanos);
-        }
-        return pinger != null;
-    }
-
-    /// Handles the reply to any probe, and returns whether it has opened the peer's path.
-    boolean probeAnswered(Peer peer, long counter, long nowNanos) {
-        PendingProbe probe = pendingProbes.get(counter);
-        VxlanPath path = peer.vxlan();
-        if (probe == null || path == null || !probe.peer.equals(peer)) {
-            return false;
-        }
-        pendingProbes.remove(counter);
-        boolean wasOpen = path.isOpen();
-        probe.onReply.accept(nowNanos);
-        return path.isOpen() && !wasOpen;
-    }
-
     /// When [#run] has something to do, or `otherwise` if that is earlier.
     long dueNanos(long otherwise) {
         if (working) {
@@ -136,28 +96,48 @@ final class VxlanChecker {
 
         @Override
         public void probe(Endpoint to, LongConsumer onReply) {
-            pendingProbes.put(
-                    probes.send(peer, to, ProbeSocket.HOPS, ProbeLengths.VXLAN),
-                    new PendingProbe(peer, onReply));
+            VxlanPath path = path(peer);
+            requests.probe(
+                    peer,
+                    to,
+                    ProbeLengths.VXLAN,
+                    (reply, nowNanos) -> {
+                        boolean wasOpen = path.isOpen();
+                        // VXLAN does not work through a NAT.
+                        if (peer.seesOwnAddress(Objects.requireNonNull(reply.seen()))) {
+                            onReply.accept(nowNanos);
+                        }
+                        return path.isOpen() && !wasOpen;
+                    });
         }
 
         @Override
         public void ping(IpAddress to, boolean large, LongConsumer onReply) {
-            pendingPings.put(echoes.ping(to, large ? peer.selected().mtu() : 0), onReply);
+            requests.ping(
+                    to,
+                    large ? peer.selected().mtu() : 0,
+                    (_, nowNanos) -> {
+                        onReply.accept(nowNanos);
+                        return true;
+                    });
         }
 
         @Override
         public void askAddresses(Consumer<IpAddress> onEach) {
-            pendingAddresses.put(echoes.echo(peer.id(), 0, true), onEach);
+            requests.echo(
+                    peer,
+                    0,
+                    true,
+                    (addresses, _) -> {
+                        addresses.forEach(onEach);
+                        return false;
+                    });
         }
 
         @Override
         public void alert() {
             peer.health().request();
-            Endpoint at = peer.path().current();
-            if (at != null && !peer.path().isRelayed()) { // a relay forwards no probes
-                long _ = probes.send(peer, at, ProbeSocket.HOPS, ProbeLengths.ALERT);
-            }
+            requests.probeCurrent(peer, ProbeLengths.ALERT, (_, _) -> false);
         }
     }
 }

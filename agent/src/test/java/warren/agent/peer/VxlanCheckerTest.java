@@ -16,12 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
 /// One node's VXLAN paths, on virtual time. A fault affects the paths to all peers.
 class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final IpAddress OWN = IpAddress.parse("10.0.1.1");
 
     enum Fault {
         NONE,
@@ -36,7 +38,8 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     }
 
     private final Random random = new Random(Long.getLong("warren.seed", 1));
-    private final VxlanChecker checker = new VxlanChecker(this, this, 0);
+    private final CheckRequests requests = new CheckRequests(this, this);
+    private final VxlanChecker checker = new VxlanChecker(requests, 0);
     private final List<Peer> peers = new ArrayList<>();
     private final Queue<Runnable> replies = new ArrayDeque<>();
     private Fault fault = Fault.NONE;
@@ -55,8 +58,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     private long nowNanos;
 
     private void start(int count) {
-        Topology topology =
-                Topologies.of(new NodeId(1, 0), IpAddress.parse("10.0.1.1"), List.of(), List.of());
+        Topology topology = Topologies.of(new NodeId(1, 0), OWN, List.of(), List.of());
         for (int i = 0; i < count; i++) {
             IpAddress address = IpAddress.v4(10 << 24 | i);
             PeerEndpoints endpoints =
@@ -81,7 +83,8 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         long number = numbers++;
         sentBytes += length;
         if (fault != Fault.PORT_BLOCKED && !isLost()) {
-            replies.add(() -> checker.probeAnswered(peer, number, nowNanos));
+            Probe reply = new Probe(Probe.LENGTH, number, Endpoint.of(OWN, 51820));
+            replies.add(() -> requests.probeAnswered(peer, reply, nowNanos));
         }
         return number;
     }
@@ -91,7 +94,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         long number = numbers++;
         replies.add(
                 () ->
-                        checker.echoed(
+                        requests.echoed(
                                 number,
                                 List.of(
                                         IpAddress.v4((int) peer.low()),
@@ -113,7 +116,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                     case PINGS_DROPPED -> true;
                 };
         if (!dropped && !(to.isV4() ? dropsIpv4Pings : dropsIpv6Pings)) {
-            replies.add(() -> checker.echoed(number, List.of(), nowNanos));
+            replies.add(() -> requests.echoed(number, List.of(), nowNanos));
         }
         return number;
     }
