@@ -24,7 +24,11 @@ public interface DnsListeners extends Closeable {
     /// The port of the containers' gateway address to which devices' queries must be redirected.
     int devicePort();
 
-    /// Why devices cannot resolve names; null if they can, or if the node has none.
+    /// Whether devices can resolve names, or the node has none.
+    boolean servesDevices();
+
+    /// Why [#servesDevices] is false; null if it is true. Slow, because it searches for the program
+    /// that holds the port.
     @Nullable String deviceProblem();
 
     /// Sends a query from inside a container's namespace, as a program there would. Blocks.

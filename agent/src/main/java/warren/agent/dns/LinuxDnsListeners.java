@@ -132,6 +132,11 @@ public final class LinuxDnsListeners implements DnsListeners {
     }
 
     @Override
+    public boolean servesDevices() {
+        return deviceFailures.isEmpty();
+    }
+
+    @Override
     public @Nullable String deviceProblem() {
         List<String> causes = deviceFailures.stream().map(Failure::explain).toList();
         return causes.isEmpty() ? null : String.join(", and ", causes);

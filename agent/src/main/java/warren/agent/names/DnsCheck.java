@@ -30,7 +30,7 @@ record DnsCheck(DnsListeners listeners) {
         results.add(checkAll(containers));
         // If devices are affected, Names.problems reports that as a failure.
         String impact =
-                listeners.deviceProblem() == null
+                listeners.servesDevices()
                         ? "; only programs on the host and Docker's --dns 169.254.1.1 need it"
                         : "";
         for (String problem : listeners.hostProblems()) {

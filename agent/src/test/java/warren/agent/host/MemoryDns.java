@@ -35,6 +35,11 @@ public record MemoryDns(DnsHandler handler) implements DnsListeners {
     }
 
     @Override
+    public boolean servesDevices() {
+        return true;
+    }
+
+    @Override
     public String deviceProblem() {
         return null;
     }
