@@ -67,7 +67,7 @@ final class RawPingSocket implements PingSocket {
                     return false;
                 }
                 int _ = poll.await((int) leftMillis);
-                socket.receive(reply -> answered.set(reply == number));
+                socket.receive(reply -> answered.compareAndSet(false, reply == number));
             }
             return true;
         }
