@@ -94,7 +94,7 @@ public final class PathLoop {
         this.relays = relayMbit > 0;
         this.onChange = onChange;
         this.names = new EndpointNames(onChange);
-        this.prober = new Prober(host.instant());
+        this.prober = new Prober(host.instant(), host.nanoTime());
         this.echoes = new Echoes(host, cluster, agents);
         this.finder = new PathFinder(prober, echoes, this::testEntryPoint, host.nanoTime());
         this.webSockets = webSockets;
@@ -296,12 +296,10 @@ public final class PathLoop {
         if (atRelay && server == null) {
             return; // still starting
         }
-        byte[] head = Probe.head(datagram);
         byte[] disguised = atRelay ? null : DisguisedProbe.head(datagram);
-        if (disguised != null) {
-            loop.offer(() -> receive(from, disguised, true, null));
-        } else if (head != null) {
-            loop.offer(() -> receive(from, head, false, server));
+        byte[] head = disguised == null ? Probe.head(datagram) : disguised;
+        if (head != null) {
+            loop.offer(() -> receive(from, head, disguised != null, server));
         }
         KeyNotice.Header header = KeyNotice.Header.of(datagram);
         if (header != null && server != null) {

@@ -50,14 +50,15 @@ final class ProbeSession {
     private long windowBytes;
     private long busyUntilNanos;
     private long sendingUntilNanos;
+    private long turnEndNanos;
 
     ProbeSession(PublicKey publicKey, ProbeKey key, long nowNanos) {
-
         this.publicKey = publicKey;
         this.key = key;
         this.windowNanos = nowNanos;
         this.busyUntilNanos = nowNanos;
         this.sendingUntilNanos = nowNanos;
+        this.turnEndNanos = nowNanos;
     }
 
     /// Updates the peer's endpoint and how much the tunnel has sent to it so far.
@@ -99,6 +100,20 @@ final class ProbeSession {
 
     boolean isBusy(long nowNanos) {
         return busyUntilNanos - nowNanos > 0;
+    }
+
+    /// Whether the search for the MTU runs.
+    boolean isMeasuring(long nowNanos) {
+        return isBusy(nowNanos) || turnEndNanos - nowNanos > 0;
+    }
+
+    /// Runs the search until then, even if the peer is idle.
+    void startTurn(long endNanos) {
+        turnEndNanos = endNanos;
+    }
+
+    long turnEndNanos() {
+        return turnEndNanos;
     }
 
     /// The peer's WireGuard key, from which [#key] is derived.

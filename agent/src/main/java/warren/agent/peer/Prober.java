@@ -46,6 +46,10 @@ final class Prober implements PathFinder.Outbox {
     /// Below this, the smallest MTU that IPv6 allows inside the tunnel does not fit the path.
     private static final int WIDE_MTU = HostNetwork.MIN_MTU + HostNetwork.OVERHEAD;
 
+    /// Idle paths whose MTU is below [#WIDE_MTU] take turns to be measured, one in this time.
+    /// `doctor` reports such a path, so the measurement must not outlast the fault.
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /// An authenticated probe or reply.
     record Received(Peer peer, ProbeSession session, Probe probe) {}
 
@@ -58,7 +62,10 @@ final class Prober implements PathFinder.Outbox {
     /// Starts with the current time, so that it does not repeat after a restart.
     private long counter;
 
-    Prober(Instant now) {
+    private long turnNanos;
+
+    Prober(Instant now, long nowNanos) {
+        this.turnNanos = nowNanos;
         this.counter = now.toEpochMilli();
     }
 
@@ -147,6 +154,8 @@ final class Prober implements PathFinder.Outbox {
         return counter++;
     }
 
+    /// A reply is disguised if its request was. Its length does not show that, because an MTU probe
+    /// can have the length of a [DisguisedProbe].
     static byte[] seal(Probe probe, ProbeSession session, boolean disguised) {
         return disguised ? DisguisedProbe.seal(probe, session.key()) : probe.seal(session.key());
     }
@@ -164,14 +173,11 @@ final class Prober implements PathFinder.Outbox {
         long pauseNanos = Math.max(PAUSE_NANOS, count * SHARE_NANOS);
         long vxlanCount = peers.stream().filter(peer -> peer.vxlan() != null).count();
         long vxlanPauseNanos = Math.max(pauseNanos, vxlanCount * VXLAN_SHARE_NANOS);
-        long dueNanos = nowNanos + IDLE_NANOS;
+        long dueNanos = giveTurn(peers, nowNanos);
         int rounds = 0;
         for (Peer peer : peers) {
             ProbeSession session = peer.session();
-            PeerPath.Kind kind = peer.path().kind();
-            if (session == null
-                    || !session.isBusy(nowNanos)
-                    || (kind != null && !kind.isDirectUdp())) {
+            if (session == null || !session.isMeasuring(nowNanos) || !isMeasurable(peer)) {
                 continue;
             }
             if (rounds == BURST) {
@@ -188,7 +194,7 @@ final class Prober implements PathFinder.Outbox {
             int mtu = session.mtu();
             boolean changed = session.takeMtuChange();
             IpAddress to = session.endpoint().address();
-            if (!to.isV4() && mtu > 0 && mtu < WIDE_MTU && (changed || !requests.isEmpty())) {
+            if (!to.isV4() && isNarrow(mtu) && (changed || !requests.isEmpty())) {
                 socket().fragment(to, mtu);
             }
             if (changed) {
@@ -197,5 +203,37 @@ final class Prober implements PathFinder.Outbox {
             dueNanos = Deadlines.earlier(dueNanos, session.dueNanos());
         }
         return dueNanos;
+    }
+
+    private static boolean isMeasurable(Peer peer) {
+        PeerPath.Kind kind = peer.path().kind();
+        return kind == null || kind.isDirectUdp();
+    }
+
+    /// Gives a turn to the narrow path that has waited longest, and returns when to call again.
+    private long giveTurn(Collection<Peer> peers, long nowNanos) {
+        ProbeSession next = null;
+        for (Peer peer : peers) {
+            ProbeSession session = peer.session();
+            if (session != null
+                    && isNarrow(session.mtu())
+                    && peer.endpoints().alive()
+                    && isMeasurable(peer)
+                    && (next == null || session.turnEndNanos() - next.turnEndNanos() < 0)) {
+                next = session;
+            }
+        }
+        if (next == null) {
+            return nowNanos + IDLE_NANOS;
+        }
+        if (turnNanos - nowNanos <= 0) {
+            turnNanos = nowNanos + TURN_NANOS;
+            next.startTurn(nowNanos + PAUSE_NANOS);
+        }
+        return turnNanos;
+    }
+
+    private static boolean isNarrow(int mtu) {
+        return mtu > 0 && mtu < WIDE_MTU;
     }
 }

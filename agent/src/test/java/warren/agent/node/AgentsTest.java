@@ -202,6 +202,21 @@ class AgentsTest {
         assertEquals(1320, b.daemon().node().peers().getFirst().mtu());
     }
 
+    @Test
+    void anIdlePathThatWasTooNarrowForIpv6IsMeasuredAgain() throws IOException {
+        Agents.Agent a = agents.init("a");
+        Agents.Agent b = agents.join("b", a);
+        agents.pass(Duration.ofMinutes(1));
+        agents.network().narrow(1280);
+        a.host().tunnel().count(Objects.requireNonNull(b.host().tunnel().publicKey()), 0, 100_000);
+        agents.pass(Duration.ofSeconds(30));
+        assertEquals(1200, a.daemon().node().peers().getFirst().mtu());
+
+        agents.network().narrow(1500);
+        agents.pass(Duration.ofMinutes(2));
+        assertEquals(1420, a.daemon().node().peers().getFirst().mtu());
+    }
+
     /// The tunnel does not count the packets that bypass it.
     @Test
     void measuresPathMtuOverVxlan() throws IOException {
