@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import warren.control.Finding;
@@ -55,6 +56,9 @@ record Blame(World world) {
                     case "websocket-unreachable" ->
                             world.nodes().stream()
                                     .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
+                    case "rule-incomplete" ->
+                            listsClientOn(
+                                    host, it -> !it.equals(node) && isCutOff(host, it.name()));
                     default -> false;
                 };
     }
@@ -62,21 +66,20 @@ record Blame(World world) {
     /// Whether a finding is true although no fault is active.
     boolean holdsWithoutFault(String host, Finding finding) {
         return recallsFreeze(host, finding)
-                || (finding.code().equals("rule-incomplete") && listsOldClient(host));
+                || (finding.code().equals("rule-incomplete")
+                        && listsClientOn(host, it -> !it.release().hasExtensions()));
     }
 
-    /// Whether an access rule on the node lists a client whose release cannot confirm its name.
-    private boolean listsOldClient(String host) {
+    /// Whether an access rule on the host lists a client on such a node. Only that node's agent can
+    /// confirm the client's address.
+    private boolean listsClientOn(String host, Predicate<Node> nodes) {
         List<String> listed =
                 world.workloads().stream()
                         .filter(it -> it.node().equals(host))
                         .map(Workload::allow)
                         .toList();
         return world.workloads().stream()
-                .anyMatch(
-                        it ->
-                                listed.contains(it.name())
-                                        && !world.node(it.node()).release().hasExtensions());
+                .anyMatch(it -> listed.contains(it.name()) && nodes.test(world.node(it.node())));
     }
 
     /// Whether a finding is the advisory that stays after the agent has replaced a frozen process.
@@ -121,8 +124,8 @@ record Blame(World world) {
         };
     }
 
-    private boolean isCutOff(String client, String entry) {
-        return !world.agentRuns(entry) || !new Connectivity(world).connects(client, entry);
+    private boolean isCutOff(String host, String peer) {
+        return !world.agentRuns(peer) || !new Connectivity(world).connects(host, peer);
     }
 
     private static boolean describes(String host, Finding finding, Step fault) {

@@ -118,6 +118,18 @@ final class JudgesTest {
     }
 
     @Test
+    void aRuleIsIncompleteOnlyWhileItsClientsAgentIsOutOfReach() {
+        Reports reports = new Canned(finding("rule-incomplete", "refuses b"), List.of());
+        String steps = "attach alder db allow=b; inject %s kill-agent";
+        assertEquals(
+                List.of(),
+                ReportJudge.judge(Worlds.lan(steps.formatted("birch")), reports, List.of()));
+        assertEquals(
+                1,
+                ReportJudge.judge(Worlds.lan(steps.formatted("cedar")), reports, List.of()).size());
+    }
+
+    @Test
     void aPathThatIsTooSmallForIpv6MayBeReportedWhileIpv4Passes() {
         Reports reports = new Canned(List.of(), finding("mtu-black-hole", "packets are lost"));
         var passed = List.of(new Timeline.Attempt(FLOW, 0, Timeline.Result.PASSED));
