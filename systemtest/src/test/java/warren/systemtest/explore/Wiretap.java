@@ -7,7 +7,9 @@ import warren.lab.Lan;
 /// Counts the packets in which a node sends an [Application]'s payload unencrypted. The counter is
 /// on the node's switch port, ahead of any injected filter.
 final class Wiretap {
-    /// The offset of 160 bytes lies behind all headers, even with VXLAN.
+    /// The offset of 160 bytes lies behind all headers, even with VXLAN. A trusting host whose
+    /// VXLAN
+    /// port is closed, as after a reboot, quotes each packet to its sender in an ICMP error.
     private static final String RULES =
             """
             table bridge wiretap {
@@ -16,6 +18,7 @@ final class Wiretap {
               chain PORT {
                 type filter hook prerouting priority -300
                 ip saddr @trusting ip daddr @trusting udp dport 4789 accept
+                ip saddr @trusting ip daddr @trusting icmp type 3 icmp code 3 @th,240,16 4789 accept
                 iifname PORT @nh,1280,128 0xFILLER counter name PORT
               }
             }
