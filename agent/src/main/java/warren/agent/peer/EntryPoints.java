@@ -207,8 +207,12 @@ final class EntryPoints {
         failing = now;
     }
 
+    /// If only the direction towards the peer is blocked, its packets still arrive, and gossip may
+    /// reach it through other members. Then only the check shows the fault.
     private static boolean isFailing(Peer peer) {
-        return !peer.path().works() || !peer.endpoints().alive();
+        return !peer.path().works()
+                || !peer.endpoints().alive()
+                || peer.health().health().isFailure();
     }
 
     private static boolean provesUdp(Peer peer) {

@@ -83,6 +83,7 @@ final class SimulatedPaths {
     private boolean entryPoint;
     private boolean listening;
     private boolean dropsEchoes;
+    private boolean suspects = true;
 
     SimulatedPaths(SimulatedInternet internet, int number, SimulatedNat nat, IpAddress outside) {
         this.internet = internet;
@@ -175,9 +176,15 @@ final class SimulatedPaths {
         return internet.nowNanos() - link(other.id).repliedNanos < 3 * SECOND;
     }
 
+    /// Keeps all members alive, as gossip does while a third node passes its pings on.
+    void suspectNobody() {
+        suspects = false;
+    }
+
     /// Like gossip, suspects an entry point that has stopped replying.
     private PeerEndpoints withState(PeerEndpoints it) {
         return !it.entryPoint()
+                        || !suspects
                         || !partners.contains(it.id())
                         || reaches(internet.node(it.id().low()))
                 ? it

@@ -123,6 +123,23 @@ class WebSocketSimulationTest {
         }
     }
 
+    /// Neither gossip nor the tunnel's counters show this fault to the node that has to connect.
+    @Test
+    void fallsBackAlthoughTheEntryPointsPacketsStillArrive() {
+        SimulatedInternet pair = new SimulatedInternet();
+        SimulatedPaths entry = pair.add(SimulatedNat.NONE);
+        SimulatedPaths client = pair.add(SimulatedNat.PORT_RESTRICTED);
+        entry.listen(true);
+        entry.talkTo(client);
+        client.talkTo(entry);
+        client.suspectNobody();
+        pair.pass(TimeUnit.MILLISECONDS.toNanos(30_000 + random.nextInt(20_000)));
+
+        pair.block((to, _) -> to == entry);
+        pair.pass(TimeUnit.SECONDS.toNanos(25));
+        assertTrue(client.reaches(entry) && entry.reaches(client), client.path(entry)::toString);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, true", "1, true", "0, false", "1, false"})
     void theOtherEntryPointTakesOverWithin15Seconds(int index, boolean wholeHost) {
