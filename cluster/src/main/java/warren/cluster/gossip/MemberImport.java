@@ -47,8 +47,9 @@ final class MemberImport {
             }
             boolean conflicting = contradictsLocalState(node);
             contradicted += conflicting ? 1 : 0;
+            boolean recordOnly = (conflicting && !forward) || accusesSelf(node);
             table.learn(
-                    conflicting && !forward ? KnownNode.unheard(node.record()) : node,
+                    recordOnly ? KnownNode.unheard(node.record()) : node,
                     self.id,
                     forward,
                     nowNanos);
@@ -64,6 +65,12 @@ final class MemberImport {
         MemberEntry known = roster.get(node.record().id());
         boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
         return running && known != null && hasFailed(known) ? known : null;
+    }
+
+    /// A node refutes only accusations that arrive through the tunnel. If it can send but not
+    /// receive there, it would otherwise come back to life after every join exchange.
+    private boolean accusesSelf(KnownNode node) {
+        return node.record().id().equals(self.id) && node.state() != MemberState.ALIVE;
     }
 
     /// A suspect with incarnation 0 has merely not been heard yet.

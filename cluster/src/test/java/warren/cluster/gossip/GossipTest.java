@@ -100,6 +100,14 @@ final class GossipTest {
     }
 
     @Test
+    void anAccusationIsRefutedOnlyOnceItArrivesThroughTheTunnel() {
+        gossip.learn(List.of(new KnownNode(own, MemberState.DEAD, 1)), 0);
+        assertEquals(1, gossip.known().getFirst().incarnation());
+        receive(GossipLayout.PING, state(self.id(), MemberState.DEAD, 5, 1));
+        assertEquals(2, recorder.incarnation());
+    }
+
+    @Test
     void reportedDeathOnlyStartsASuspicion() {
         learnThird(MemberState.ALIVE, 4);
         byte[] dead = state(third.id(), MemberState.DEAD, 1, 4);
