@@ -63,7 +63,7 @@ final class ArchitectureTest {
             agent.tunnel may use problem process kernel store
             agent.migration may use store container
             agent.dns may use problem kernel firewall container
-            agent.port may use config kernel dns host
+            agent.port may use problem config kernel dns host
             agent.host may use dns process kernel firewall fastpath container tunnel
             agent.member may use problem store host
             agent.invitation may use problem api host store member
@@ -72,7 +72,7 @@ final class ArchitectureTest {
             agent.websocket may use problem config store host kernel member peer
             agent.names may use problem config dns host kernel container device member map
             agent.access may use problem store host firewall container map names
-            agent.reconcile may use problem config store host kernel firewall fastpath container device tunnel member map peer names access
+            agent.reconcile may use problem config store host port kernel firewall fastpath container device tunnel member map peer names access
             agent.cni may use problem api store kernel container tunnel names reconcile
             agent.engine may use problem api member store host kernel firewall container reconcile
             agent.diagnostics may use problem host kernel firewall container device tunnel member map peer websocket names access

@@ -135,15 +135,17 @@ record DeviceApiHandler(
                     "a container, node or device on this network is already named " + name,
                     "choose another name");
         }
-        String inUse = "UDP " + port() + " is in use by ";
-        String remedy = "set `device-port` in " + AgentConfig.FILE + " and restart the agent";
-        String setting = new PortTable(config).otherUserOfDevicePort();
-        if (setting != null) {
-            throw Refusal.of(inUse + "Warren's own " + setting, remedy);
+        Finding conflict = new PortTable(config).devicePortConflict();
+        if (conflict != null) {
+            throw Refusal.of(conflict.cause(), conflict.remedy());
         }
         if (map.get().local().devices().isEmpty()
                 && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
-            throw Refusal.of(inUse + PortHolder.UDP.name(port()), "free it, or " + remedy);
+            throw Refusal.of(
+                    "UDP " + port() + " is in use by " + PortHolder.UDP.name(port()),
+                    "free it, or set `device-port` in "
+                            + AgentConfig.FILE
+                            + " and restart the agent");
         }
     }
 

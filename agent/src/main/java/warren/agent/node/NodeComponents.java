@@ -53,6 +53,7 @@ import warren.agent.metrics.PathTraffic;
 import warren.agent.names.Names;
 import warren.agent.peer.KeyNotices;
 import warren.agent.peer.PathLoop;
+import warren.agent.port.PortTable;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FastPathStep;
@@ -220,7 +221,7 @@ final class NodeComponents {
         var lastEndpoints = new LastEndpoints(files.directory(), host.nanoTime());
         gateway =
                 new GatewayStep(
-                        host, kernel, map, devices, sessions, lastEndpoints, services.devicePort());
+                        host, kernel, map, devices, sessions, lastEndpoints, new PortTable(config));
         var keys = new TunnelKeys(node.identity(), () -> gossip.keyring().secrets());
         var tunnel =
                 new TunnelStep(

@@ -12,7 +12,9 @@ import warren.agent.config.ServiceSettings;
 import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.host.AgentSocket;
 import warren.agent.kernel.VxlanDevice;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.gossip.Gossip;
+import warren.control.Finding;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.tunnel.relay.RelayOptions;
@@ -77,9 +79,18 @@ public final class PortTable {
                 entries.stream().map(Entry::port).filter(it -> it >= FIRST_UNPRIVILEGED).toList());
     }
 
-    /// The other setting or feature that has the devices' port; null if there is none.
-    public @Nullable String otherUserOfDevicePort() {
-        return earlierUser(devices);
+    public int devicePort() {
+        return devices.port;
+    }
+
+    /// Which other setting or feature has the devices' port; null if none has.
+    public @Nullable Finding devicePortConflict() {
+        String other = earlierUser(devices);
+        return other == null
+                ? null
+                : ProblemCode.DEVICES_FAILED.of(
+                        "UDP " + devices.port + " is in use by Warren's own " + other,
+                        "set `device-port` in " + AgentConfig.FILE + " and restart the agent");
     }
 
     /// @throws IOException naming `file`, and both users of each port that cannot be shared

@@ -22,6 +22,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalState;
+import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.Tunnel;
@@ -45,6 +46,7 @@ public final class GatewayStep {
     private final LastEndpoints endpoints;
     private final GatewayPeers peers;
     private final int port;
+    private final @Nullable Finding portConflict;
     private final Tunnel tunnel;
 
     private volatile @Nullable Finding fileProblem;
@@ -60,7 +62,7 @@ public final class GatewayStep {
             Devices devices,
             DeviceSessions sessions,
             LastEndpoints endpoints,
-            int port) {
+            PortTable ports) {
         this.host = host;
         this.kernel = kernel;
         this.map = map;
@@ -68,7 +70,8 @@ public final class GatewayStep {
         this.sessions = sessions;
         this.endpoints = endpoints;
         this.peers = new GatewayPeers(endpoints);
-        this.port = port;
+        this.port = ports.devicePort();
+        this.portConflict = ports.devicePortConflict();
         this.tunnel = host.tunnel().forDevices();
         publish(); // a request may load the ruleset before the first pass
     }
@@ -98,7 +101,7 @@ public final class GatewayStep {
     /// Call it after the ruleset is loaded, and before routes are set.
     void apply(Snapshot snapshot) {
         try {
-            if (map.get().local().devices().isEmpty()) {
+            if (map.get().local().devices().isEmpty() || mustYieldPort()) {
                 stop(snapshot.link(NodeNetwork.DEVICE_LINK));
             } else {
                 TunnelLink link = new TunnelLink(tunnel, kernel);
@@ -106,11 +109,16 @@ public final class GatewayStep {
                 Link _ = link.mark(snapshot, tunnel.ensure());
                 configure();
             }
-            tunnelProblem = null;
+            tunnelProblem = mustYieldPort() ? portConflict : null;
             revoking = false;
         } catch (IOException e) {
             tunnelProblem = describe(e);
         }
+    }
+
+    /// If `port` is set to the devices' port, the node's own tunnel takes precedence.
+    private boolean mustYieldPort() {
+        return portConflict != null && !map.get().local().devices().isEmpty();
     }
 
     private void stop(@Nullable Link link) throws IOException {
@@ -129,10 +137,10 @@ public final class GatewayStep {
     }
 
     /// Call it after a full pass, even a failed one. If a peer cannot be removed, all devices are
-    /// disconnected.
-    void completeRevocation() {
+    /// disconnected. A pass also fails if the devices' interface holds the tunnel's port.
+    void afterPass() {
         try {
-            if (revoking) {
+            if (revoking || mustYieldPort()) {
                 apply(kernel.snapshot());
             }
             if (revoking) {

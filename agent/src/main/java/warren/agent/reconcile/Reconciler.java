@@ -360,7 +360,7 @@ public final class Reconciler {
         if (!complete) {
             fastPath.passFailed(map.get(), firewall.filter());
         }
-        gateway.completeRevocation();
+        gateway.afterPass();
         containers.serveDns();
         status.report(found);
         paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));

@@ -337,6 +337,22 @@ class DevicesTest {
     }
 
     @Test
+    void devicesYieldTheirPortToTheNodesOwnTunnel() throws IOException {
+        String before = tunnel().render();
+        api().add(named("laptop"));
+        gateway.host().tunnel().takePort();
+        gateway.configure("port = 51823\n");
+        agents.pass(Duration.ofSeconds(5));
+        assertEquals(before, tunnel().render());
+        assertTrue(problems().contains("UDP 51823 is in use by Warren's own `port`"), problems());
+
+        gateway.host().tunnel().refuse(null);
+        gateway.configure("port = 51820\n");
+        agents.pass(Duration.ofSeconds(5));
+        assertEquals(1, tunnel().state().peers().size());
+    }
+
+    @Test
     void thePortIsReservedBeforeTheFirstDevice() throws IOException {
         assertTrue(gateway.host().reservedPorts().contains(51823));
         gateway.configure("device-port = 51900\n");

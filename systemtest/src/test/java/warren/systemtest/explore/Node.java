@@ -47,10 +47,17 @@ record Node(String name, Uplink uplink, Release release, Map<String, String> set
         return uplink.passesUdp() && !setting("transport").equals("websocket");
     }
 
-    /// Two settings that name the same port, or an empty list.
+    /// Whether `port` has the default port of devices. That is accepted, but no device works.
+    boolean displacesDevices() {
+        return Stream.of("port", "device-port")
+                .allMatch(key -> setting(key).equals(DEFAULTS.get("device-port")));
+    }
+
+    /// Two settings that the agent must refuse because they name the same port, or an empty list.
     List<String> collision() {
         return Stream.of(List.of("port", "device-port"), List.of("websocket", "join-port"))
                 .filter(keys -> setting(keys.getFirst()).equals(setting(keys.getLast())))
+                .filter(keys -> !(keys.contains("port") && displacesDevices()))
                 .findFirst()
                 .orElse(List.of());
     }

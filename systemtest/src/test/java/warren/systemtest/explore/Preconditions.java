@@ -48,7 +48,11 @@ record Preconditions(World world) {
         return switch (step.verb()) {
             case ATTACH -> canAllocate(step) && (extended || !step.options().containsKey("allow"));
             case ADD_DEVICE ->
-                    canAllocate(step) && extended && node.isPublic() && world.isFaultless();
+                    canAllocate(step)
+                            && extended
+                            && node.isPublic()
+                            && !node.displacesDevices()
+                            && world.isFaultless();
             case DETACH -> hosts(node, step.subject(), false);
             case REMOVE_DEVICE -> hosts(node, step.subject(), true);
             case TRUST -> node.isPublic() && !world.trusts(node.name());
@@ -78,7 +82,10 @@ record Preconditions(World world) {
         }
         return !changed.collision().isEmpty()
                 || switch (key) {
-                    case "port" -> isSettled();
+                    case "port" ->
+                            isSettled()
+                                    && !(changed.displacesDevices()
+                                            && world.isGateway(node.name()));
                     case "device-port" -> isSettled() && !world.isGateway(node.name());
                     case "websocket" ->
                             isSettled()
