@@ -35,6 +35,9 @@ final class PeerHealth {
     /// a fault has ended.
     private boolean heardDuringCheck;
 
+    /// Whether the peer's kernel answered a ping in the last check.
+    private boolean answersPings;
+
     // The state of the path and the member at the last update.
     private @Nullable Endpoint endpoint;
     private boolean onTrial;
@@ -135,7 +138,7 @@ final class PeerHealth {
     }
 
     void start() {
-        check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY);
+        check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
         sentAtStart = path.activity().sentBytes();
         receivedAtStart = path.activity().receivedBytes();
     }
@@ -175,6 +178,7 @@ final class PeerHealth {
     }
 
     private void end(long nowNanos) {
+        answersPings = check != null && check.wasPingAnswered();
         check = null;
         outdated = false;
         requested = false;

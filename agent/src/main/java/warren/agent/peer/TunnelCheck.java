@@ -26,10 +26,15 @@ final class TunnelCheck {
     /// A trial that fails interrupts traffic, so it is short.
     private static final int TRIAL_ROUNDS = 4;
 
-    /// A doubtful path must answer three of four requests, so that a lucky packet proves nothing.
-    private static final int BURST = 4;
+    /// Once a request was lost, most of a burst must be answered, so that a lucky packet proves
+    /// nothing. A path that delivers 30% of packets answers six of eight in 1% of rounds, and a
+    /// path that delivers 70% in 55%.
+    private static final int BURST = 8;
 
-    private static final int QUORUM = 3;
+    private static final int QUORUM = 6;
+
+    /// For a trial, or after heavy loss. A false pass would move traffic from a path that works.
+    private static final int DOUBTFUL_QUORUM = 7;
 
     /// From the weakest evidence to the strongest.
     enum Reply {
@@ -62,6 +67,7 @@ final class TunnelCheck {
 
     private final boolean trial;
     private final boolean doubtful;
+    private final boolean expectsPingReply;
     private final Map<Integer, Integer> largeReplies = new HashMap<>();
 
     private int round;
@@ -70,16 +76,21 @@ final class TunnelCheck {
     private Reply best = Reply.NONE;
     private int bestSinceRound;
     private boolean packetsCross;
+    private boolean pingAnswered;
 
     /// @param trial whether the path is replacing one that works
     /// @param lossy whether the last check found heavy loss
-    TunnelCheck(boolean trial, boolean lossy) {
+    /// @param expectsPingReply whether the peer is known to answer pings. If not, the lack of a
+    ///     reply in the first round is no sign of loss
+    TunnelCheck(boolean trial, boolean lossy, boolean expectsPingReply) {
+        this.expectsPingReply = expectsPingReply;
         this.trial = trial;
         this.doubtful = trial || lossy;
     }
 
     Round next() {
-        return new Round(round++, trial || best == Reply.LARGE ? BURST : 1);
+        boolean burst = trial || best == Reply.LARGE || (round == 1 && expectsPingReply);
+        return new Round(round++, burst ? BURST : 1);
     }
 
     /// Discards the replies so far, because they say nothing about a new endpoint.
@@ -107,9 +118,21 @@ final class TunnelCheck {
             best = reply;
             bestSinceRound = round;
         }
-        int needed = doubtful || request.isLate() ? QUORUM : 1;
+        pingAnswered |= reply != Reply.PROBE && !request.toAgent();
         return reply == Reply.LARGE
-                && largeReplies.merge(request.number, 1, Integer::sum) >= needed;
+                && largeReplies.merge(request.number, 1, Integer::sum) >= quorum(request);
+    }
+
+    private int quorum(Round request) {
+        if (doubtful) {
+            return DOUBTFUL_QUORUM;
+        }
+        return request.isLate() || request.large > 1 ? QUORUM : 1;
+    }
+
+    /// Whether the peer's kernel has answered a ping during this check.
+    boolean wasPingAnswered() {
+        return pingAnswered;
     }
 
     /// The fault that the replies so far point to; null if it is too early to tell.

@@ -136,7 +136,7 @@ final class VxlanPath {
         if (open && check == null && requested && routed) {
             requested = false;
             trial = tunnelWorks && failed.contains(endpoint);
-            check = new TunnelCheck(trial, false);
+            check = new TunnelCheck(trial, false, !pinged.isEmpty());
         }
         if (check != null) {
             advance(check, outbox, nowNanos);

@@ -226,21 +226,23 @@ class FilteredPathSimulationTest {
         assertTrue(history.toString().contains("from the hub [Direct, FILTERED]"), describe(hub));
     }
 
-    @Test
-    void heavyLossMovesTrafficToWebSocketWhereItStays() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void heavyLossMovesTrafficToWebSocketWhereItStays(boolean alsoOutbound) {
         cluster(true);
         pass(60);
         IpAddress own = filtered.router().address();
         internet.filter(
                 (from, to, _, _) ->
-                        (from.equals(own) || to.equals(own)) && random.nextInt(100) < 70);
+                        ((alsoOutbound && from.equals(own)) || to.equals(own))
+                                && random.nextInt(100) < 70);
         pass(60);
         int direct = 0;
         for (int second = 0; second < 600; second++) {
             pass(1);
             direct += filtered.path(hub).isIndirect() ? 0 : 1;
         }
-        // About one trial in a hundred passes by chance, and the next check has to undo it.
+        // About one trial in two hundred passes by chance, and the next check has to undo it.
         assertTrue(direct <= 60, describe(hub));
     }
 

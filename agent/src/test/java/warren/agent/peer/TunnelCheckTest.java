@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ class TunnelCheckTest {
     @CsvSource({"NONE, SILENT", "PROBE, FILTERED", "SMALL, SMALL_ONLY", "LARGE, LOSSY"})
     void theBestReplyNamesTheFaultAfterAHandshakeCouldBeRepeated(
             Reply reply, TunnelHealth expected) {
-        TunnelCheck check = new TunnelCheck(false, true);
+        TunnelCheck check = new TunnelCheck(false, true, true);
         int rounds = 0;
         for (; check.failure() == null && rounds < 20; rounds++) {
             TunnelCheck.Round round = check.next();
@@ -27,19 +28,50 @@ class TunnelCheckTest {
         assertTrue(rounds * TunnelCheck.ROUND_NANOS > TimeUnit.SECONDS.toNanos(5));
     }
 
+    /// Runs checks of a path that delivers this share of the requests, and returns the percentage
+    /// that pass.
+    private static double passRate(boolean trial, double delivered) {
+        Random random = new Random(Long.getLong("warren.seed", 1));
+        int passes = 0;
+        for (int i = 0; i < 10_000; i++) {
+            TunnelCheck check = new TunnelCheck(trial, false, true);
+            boolean passed = false;
+            while (!passed && check.failure() == null) {
+                TunnelCheck.Round round = check.next();
+                for (int sent = 0; sent < round.large(); sent++) {
+                    passed |= random.nextDouble() < delivered && check.answered(round, Reply.LARGE);
+                }
+            }
+            passes += passed ? 1 : 0;
+        }
+        return passes / 100.0;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 0.3, 0, 1",
+        "true, 0.9, 99, 100",
+        "false, 0.3, 0, 45",
+        "false, 0.7, 99.8, 100"
+    })
+    void tellsHeavyFromModerateLoss(boolean trial, double delivered, double min, double max) {
+        double rate = passRate(trial, delivered);
+        assertTrue(min <= rate && rate <= max, rate + "% passed");
+    }
+
     @Test
-    void aTrialNeedsThreeRepliesInOneRound() {
-        TunnelCheck check = new TunnelCheck(true, false);
-        TunnelCheck.Round round = check.next();
-        assertFalse(check.answered(round, Reply.LARGE));
-        assertFalse(check.answered(round, Reply.LARGE));
-        assertFalse(check.answered(check.next(), Reply.LARGE));
-        assertTrue(check.answered(round, Reply.LARGE));
+    void aPeerThatDropsPingsNeedsNoBurst() {
+        TunnelCheck check = new TunnelCheck(false, false, false);
+        check.next();
+        TunnelCheck.Round toAgent = check.next();
+        assertEquals(1, toAgent.large());
+        assertTrue(check.answered(toAgent, Reply.LARGE));
+        assertFalse(check.wasPingAnswered());
     }
 
     @Test
     void aReplyByTheFormerEndpointProvesNothing() {
-        TunnelCheck check = new TunnelCheck(false, false);
+        TunnelCheck check = new TunnelCheck(false, false, false);
         TunnelCheck.Round former = check.next();
         check.endpointChanged();
         assertFalse(check.answered(former, Reply.LARGE));
