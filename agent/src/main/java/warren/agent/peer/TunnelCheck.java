@@ -75,6 +75,7 @@ final class TunnelCheck {
     private int lastReplyRound;
     private Reply best = Reply.NONE;
     private int bestSinceRound;
+    private int bestReplies;
     private boolean packetsCross;
     private boolean pingAnswered;
 
@@ -117,7 +118,9 @@ final class TunnelCheck {
         if (reply.compareTo(best) > 0) {
             best = reply;
             bestSinceRound = round;
+            bestReplies = 0;
         }
+        bestReplies += reply == best ? 1 : 0;
         pingAnswered |= reply != Reply.PROBE && !request.toAgent();
         return reply == Reply.LARGE
                 && largeReplies.merge(request.number, 1, Integer::sum) >= quorum(request);
@@ -152,7 +155,16 @@ final class TunnelCheck {
         return best != Reply.NONE && lastReplyRound - bestSinceRound >= rounds;
     }
 
+    /// A filter passes the same requests every time, or in every other round if the peer drops
+    /// pings or has no agent. Under heavy loss, it is chance which requests are answered.
+    private boolean isSporadic() {
+        return best != Reply.NONE && 5 * bestReplies < 2 * (round - bestSinceRound);
+    }
+
     private TunnelHealth symptom() {
+        if (isSporadic()) {
+            return TunnelHealth.LOSSY;
+        }
         return switch (best) {
             case NONE -> TunnelHealth.SILENT;
             case PROBE ->

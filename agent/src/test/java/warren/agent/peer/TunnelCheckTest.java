@@ -59,6 +59,17 @@ class TunnelCheckTest {
         assertTrue(min <= rate && rate <= max, rate + "% passed");
     }
 
+    @ParameterizedTest
+    @CsvSource({"PROBE, 1, FILTERED", "SMALL, 2, SMALL_ONLY", "PROBE, 4, LOSSY", "SMALL, 6, LOSSY"})
+    void onlyRegularRepliesPointToAFilter(Reply reply, int everyNthRound, TunnelHealth expected) {
+        TunnelCheck check = new TunnelCheck(false, false, true);
+        while (check.failure() == null) {
+            TunnelCheck.Round round = check.next();
+            assertFalse(round.number() % everyNthRound == 0 && check.answered(round, reply));
+        }
+        assertEquals(expected, check.failure());
+    }
+
     @Test
     void aPeerThatDropsPingsNeedsNoBurst() {
         TunnelCheck check = new TunnelCheck(false, false, false);
