@@ -139,8 +139,12 @@ final class ReportJudge {
             if (isJudged(node) && new Policy(world).allows(direction) && !isNew(direction.to())) {
                 Explanation why = why(direction);
                 verdicts.add(why.verdict());
+                // A rule whose client is unconfirmed refuses only connections to its container.
+                boolean mayWork =
+                        result == Timeline.Result.LOOKUP_FAILED
+                                || (!direction.equals(flow) && !flow.to().allow().isEmpty());
                 located |=
-                        (!why.good() || result == Timeline.Result.LOOKUP_FAILED)
+                        (!why.good() || mayWork)
                                 && why.findings().stream().anyMatch(it -> blame.locates(node, it));
                 if (cause(why).equals("peer-unreachable")
                         && !world.node(node).usesUdp()
