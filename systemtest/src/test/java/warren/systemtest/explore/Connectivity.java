@@ -14,6 +14,8 @@ record Connectivity(World world) {
 
     private enum Service {
         TUNNEL,
+        /// A tunnel that needs no handshake yet.
+        SESSION,
         RELAY,
         DEVICES,
         HTTPS
@@ -113,11 +115,22 @@ record Connectivity(World world) {
                 && reachesRelay(other, relay);
     }
 
-    /// A node uses WebSocket only towards an entry point that it cannot reach by UDP.
+    /// A node uses WebSocket only towards an entry point that it cannot reach by UDP. It
+    /// still does behind a filter that drops only handshakes, until their session ends.
     private boolean reachesRelay(Node client, Node relay) {
-        return udp(client, relay, Service.TUNNEL)
+        boolean keepsSession = !endsSessions(client) && !endsSessions(relay);
+        return udp(client, relay, keepsSession ? Service.SESSION : Service.TUNNEL)
                 ? udp(client, relay, Service.RELAY)
                 : webSocket(client, relay);
+    }
+
+    private boolean endsSessions(Node node) {
+        return world.recent().stream()
+                .filter(step -> step.node().equals(node.name()))
+                .anyMatch(
+                        step ->
+                                step.verb() == Step.Verb.REBOOT
+                                        || step.verb() == Step.Verb.ROTATE_KEY);
     }
 
     /// Two nodes behind NAT need a relay, if only to coordinate hole punching.
@@ -151,8 +164,9 @@ record Connectivity(World world) {
     private static boolean blocks(Step fault, Service service) {
         return switch (fault.fault()) {
             case DROP_ALL, UPLINK_DOWN -> true;
-            case DROP_UDP, DROP_WIREGUARD, DROP_HANDSHAKES, HEAVY_LOSS -> service != Service.HTTPS;
-            case DROP_TUNNEL_PORT -> service == Service.TUNNEL || service == Service.RELAY;
+            case DROP_UDP, DROP_WIREGUARD, HEAVY_LOSS -> service != Service.HTTPS;
+            case DROP_HANDSHAKES -> service != Service.HTTPS && service != Service.SESSION;
+            case DROP_TUNNEL_PORT -> service != Service.HTTPS && service != Service.DEVICES;
             case DROP_RELAY_PORT -> service == Service.RELAY;
             case DROP_DEVICE_PORT -> service == Service.DEVICES;
             case DROP_HTTPS -> service == Service.HTTPS;

@@ -44,6 +44,13 @@ final class ModelTest {
     }
 
     @Test
+    void aSessionWithTheEntryPointDelaysTheWayAroundAHandshakeFilter() {
+        String filter = "inject birch drop-handshakes";
+        assertFalse(connects(ENTRY, "public", "https-only", filter));
+        assertTrue(connects(ENTRY, "public", "https-only", filter + "; reboot birch"));
+    }
+
+    @Test
     void anOlderReleaseIsExcusedOnlyInAMixedCluster() {
         String old = "public release=44c7da73";
         assertTrue(connects(ENTRY, old, "public", "inject birch drop-udp"));
