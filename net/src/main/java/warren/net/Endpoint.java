@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.net;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A peer's address and port on the underlay. Immutable.
@@ -20,6 +21,22 @@ public record Endpoint(
         if (port < 1 || port > 65535) {
             throw new IllegalArgumentException("port " + port + " is not within 1..65535");
         }
+    }
+
+    // Written out because the agent runs without C2, where a record's generated methods are slow.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint it
+                && port == it.port
+                && address.equals(it.address)
+                && scopeId == it.scopeId
+                && Objects.equals(source, it.source)
+                && sourceInterface == it.sourceInterface;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * address.hashCode() + port;
     }
 
     /// An endpoint without a source address: routing chooses it.

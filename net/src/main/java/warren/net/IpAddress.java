@@ -5,6 +5,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /// An IPv4 or IPv6 address as a number: the low `bits` bits of `high:low`, most significant first.
 /// Immutable. An IPv4-mapped IPv6 address counts as IPv6 here; code that reads addresses from
@@ -126,6 +127,17 @@ public record IpAddress(int bits, long high, long low) implements Comparable<IpA
         } catch (UnknownHostException e) {
             throw new IllegalStateException("4 and 16 bytes are always an address", e);
         }
+    }
+
+    // Written out because the agent runs without C2, where a record's generated methods are slow.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof IpAddress it && low == it.low && high == it.high && bits == it.bits;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * bits + Long.hashCode(high)) + Long.hashCode(low);
     }
 
     @Override
