@@ -25,6 +25,9 @@ public record DeviceChecks(
     /// Leaves time to respond to the member that asks.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
+    /// Several, so that chance loss is not reported as a size limit.
+    private static final int LARGE_PINGS = 3;
+
     /// @param testable whether it accepts packets from this node's address
     /// @param target whether it has to answer pings. A device that only sends need not
     SideChecks.DeviceState state(Device device, boolean testable, boolean target)
@@ -58,8 +61,7 @@ public record DeviceChecks(
         return new SideChecks.DeviceState(connected, problem);
     }
 
-    private @Nullable Finding ping(Device device, String connected, boolean target)
-            throws IOException {
+    private @Nullable Finding ping(Device device, String connected, boolean target) {
         if (!host.isAnswering(device.address(), PING_TIMEOUT)) {
             return target
                     ? ProblemCode.DEVICE_UNREACHABLE.of(
@@ -67,7 +69,7 @@ public record DeviceChecks(
                             "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
                     : null;
         }
-        return host.answersPings(device.address(), NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
+        return host.answersPings(device.address(), LARGE_PINGS, NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
                 ? null
                 : ProblemCode.DEVICE_UNREACHABLE.of(
                         "%s and answers small pings, but none of %d bytes, so transfers hang"

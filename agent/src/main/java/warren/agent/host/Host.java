@@ -113,13 +113,15 @@ public interface Host extends InstantSource {
             throws IOException;
 
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
-    boolean isAnswering(IpAddress address, Duration timeout);
+    default boolean isAnswering(IpAddress address, Duration timeout) {
+        return answersPings(address, 1, 0, timeout);
+    }
 
-    /// Whether an address answers any of a few pings of this size. Blocks the calling thread until
-    /// then.
+    /// Whether an address answers any of several pings, which are sent at once. Blocks the calling
+    /// thread until then.
     ///
-    /// @param size the length of the IP packet
-    boolean answersPings(IpAddress address, int size, Duration timeout) throws IOException;
+    /// @param size the length of the IP packet; 0 for the shortest possible
+    boolean answersPings(IpAddress address, int count, int size, Duration timeout);
 
     /// Runs a test on a thread inside a container's network namespace; false if that is gone.
     boolean testInside(Path netns, BooleanSupplier test);

@@ -179,25 +179,19 @@ public final class LinuxHost implements Host {
         return UdpGossipSocket.open(address, port, receiver);
     }
 
-    /// The JDK sends ICMP echo requests if it can open raw sockets, as it can under root.
     @Override
     public PingSocket openPings(LongConsumer onReply) throws IOException {
         return RawPingSocket.open(onReply);
     }
 
     @Override
-    public boolean isAnswering(IpAddress address, Duration timeout) {
+    public boolean answersPings(IpAddress address, int count, int size, Duration timeout) {
         try {
-            return address.toInetAddress().isReachable((int) timeout.toMillis());
+            return RawPingSocket.answers(address, count, size, random().nextLong(), timeout);
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "ping failed to={0} reason={1}", address, e.getMessage());
             return false;
         }
-    }
-
-    @Override
-    public boolean answersPings(IpAddress address, int size, Duration timeout) throws IOException {
-        return RawPingSocket.answers(address, size, random().nextLong(), timeout);
     }
 
     @Override

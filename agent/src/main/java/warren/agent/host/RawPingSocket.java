@@ -19,9 +19,6 @@ import warren.net.IpAddress;
 final class RawPingSocket implements PingSocket {
     private static final Logger LOG = System.getLogger(RawPingSocket.class.getName());
 
-    /// How many pings [#answers] sends, in case some are lost by chance.
-    private static final int PINGS = 3;
-
     private final EchoSocket ipv4;
     private final EchoSocket ipv6;
     private final EventFd closeEvent;
@@ -50,13 +47,13 @@ final class RawPingSocket implements PingSocket {
     }
 
     /// See [Host#answersPings]. Uses a socket of its own.
-    static boolean answers(IpAddress to, int size, long number, Duration timeout)
+    static boolean answers(IpAddress to, int count, int size, long number, Duration timeout)
             throws ErrnoException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         AtomicBoolean answered = new AtomicBoolean();
         try (EchoSocket socket = EchoSocket.open(to.isV4());
                 Arena arena = Arena.ofConfined()) {
-            for (int i = 0; i < PINGS; i++) {
+            for (int i = 0; i < count; i++) {
                 socket.send(to, size, number);
             }
             Poll poll = new Poll(arena, 1);

@@ -264,12 +264,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public boolean isAnswering(IpAddress to, Duration timeout) {
-        return network.answers(this, to);
-    }
-
-    @Override
-    public boolean answersPings(IpAddress to, int size, Duration timeout) {
+    public boolean answersPings(IpAddress to, int count, int size, Duration timeout) {
         return network.passes(size) && network.answers(this, to);
     }
 

@@ -31,10 +31,14 @@ final class RawPingSocketTest {
         try (NetworkNamespace network = NetworkNamespace.open(sender.network())) {
             assertTrue(
                     network.run(
-                            () -> RawPingSocket.answers(to, 1280, number, Duration.ofSeconds(60))));
+                            () ->
+                                    RawPingSocket.answers(
+                                            to, 3, 1280, number, Duration.ofSeconds(60))));
             assertFalse(
                     network.run(
-                            () -> RawPingSocket.answers(to, 1281, number, Duration.ofMillis(300))));
+                            () ->
+                                    RawPingSocket.answers(
+                                            to, 3, 1281, number, Duration.ofMillis(300))));
         }
     }
 }
