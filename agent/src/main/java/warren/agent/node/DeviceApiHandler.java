@@ -143,9 +143,7 @@ record DeviceApiHandler(
                 && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
             throw Refusal.of(
                     "UDP " + port() + " is in use by " + PortHolder.UDP.name(port()),
-                    "free it, or set `device-port` in "
-                            + AgentConfig.FILE
-                            + " and restart the agent");
+                    "free it, or " + PortTable.DEVICE_PORT_REMEDY);
         }
     }
 

@@ -22,6 +22,9 @@ import warren.websocket.Loopback;
 
 /// The ports on which a node listens, now or on demand. Immutable.
 public final class PortTable {
+    public static final String DEVICE_PORT_REMEDY =
+            "set `device-port` in " + AgentConfig.FILE + " and restart the agent";
+
     private static final String UDP = "UDP";
     private static final String TCP = "TCP";
     private static final int FIRST_UNPRIVILEGED = 1024;
@@ -90,7 +93,7 @@ public final class PortTable {
                 ? null
                 : ProblemCode.DEVICES_FAILED.of(
                         "UDP " + devices.port + " is in use by Warren's own " + other,
-                        "set `device-port` in " + AgentConfig.FILE + " and restart the agent");
+                        DEVICE_PORT_REMEDY);
     }
 
     /// @throws IOException naming `file`, and both users of each port that cannot be shared
