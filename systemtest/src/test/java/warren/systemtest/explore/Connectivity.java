@@ -59,20 +59,14 @@ record Connectivity(World world) {
                 udp(world.node(flow.from().node()), world.node(flow.to().node()), Service.TUNNEL);
         return !flow.from().node().equals(flow.to().node())
                 && world.faults().stream()
-                        .filter(
-                                it ->
-                                        it.injects(FaultKind.DROP_LARGE)
-                                                && (!direct
-                                                        || flow.nodes()
-                                                                .containsAll(
-                                                                        List.of(
-                                                                                it.node(),
-                                                                                it.option(
-                                                                                        "peer",
-                                                                                        it
-                                                                                                .node())))))
+                        .filter(it -> it.injects(FaultKind.DROP_LARGE))
+                        .filter(it -> !direct || filtersDirectPath(it, flow))
                         .mapToInt(it -> Integer.parseInt(it.option("above", "0")))
                         .anyMatch(limit -> limit >= USEFUL_SIZE && limit < FULL_SIZE);
+    }
+
+    private static boolean filtersDirectPath(Step filter, Flow flow) {
+        return flow.nodes().containsAll(List.of(filter.node(), filter.option("peer", filter.node())));
     }
 
     boolean reachesEntryPoint(Node client) {
@@ -115,8 +109,8 @@ record Connectivity(World world) {
                 && reachesRelay(other, relay);
     }
 
-    /// A node uses WebSocket only towards an entry point that it cannot reach by UDP. It
-    /// still does behind a filter that drops only handshakes, until their session ends.
+    /// A node uses WebSocket only towards an entry point that it cannot reach by UDP. Behind a
+    /// filter that drops only handshakes, the node keeps using UDP until that session ends.
     private boolean reachesRelay(Node client, Node relay) {
         boolean keepsSession = !endsSessions(client) && !endsSessions(relay);
         return udp(client, relay, keepsSession ? Service.SESSION : Service.TUNNEL)
