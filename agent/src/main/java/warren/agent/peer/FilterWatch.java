@@ -26,17 +26,24 @@ final class FilterWatch {
     /// A test also has a plain probe, and one that resembles a handshake.
     private static final int PROBES = DATA_PROBES + 2;
 
-    /// @param queuedNanos tells a test from earlier ones, whose replies may arrive late
-    private record Test(Peer peer, Endpoint endpoint, long queuedNanos) {}
+    private static final class Test {
+        private final Peer peer;
+        private final Endpoint endpoint;
+        private int replies;
 
-    private final CheckRequests requests;
+        Test(Peer peer, Endpoint endpoint) {
+            this.peer = peer;
+            this.endpoint = endpoint;
+        }
+    }
+
+    private final PathRequests requests;
     private final Queue<Test> waiting = new ArrayDeque<>();
     private @Nullable Test running;
-    private int replies;
     private long testNanos;
     private long periodNanos;
 
-    FilterWatch(CheckRequests requests, long nowNanos) {
+    FilterWatch(PathRequests requests, long nowNanos) {
         this.requests = requests;
         this.testNanos = nowNanos;
         this.periodNanos = nowNanos;
@@ -48,7 +55,7 @@ final class FilterWatch {
         }
         if (running != null) {
             FailedEndpoints failed = running.peer.path().failed();
-            if (replies > 0) {
+            if (running.replies > 0) {
                 failed.filterSeen(running.endpoint);
             } else {
                 failed.unanswered(running.endpoint);
@@ -67,7 +74,6 @@ final class FilterWatch {
                 send(test, ProbeLengths.DATA);
             }
             running = test;
-            replies = 0;
             testNanos = nowNanos + TEST_NANOS;
         }
     }
@@ -75,7 +81,7 @@ final class FilterWatch {
     private void enqueue(Peer peer, long nowNanos) {
         for (Endpoint endpoint : peer.path().failed().inLongBackoff(nowNanos)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
-                waiting.add(new Test(peer, endpoint, nowNanos));
+                waiting.add(new Test(peer, endpoint));
             }
         }
     }
@@ -86,7 +92,7 @@ final class FilterWatch {
                 test.endpoint,
                 length,
                 (_, _) -> {
-                    if (test.equals(running) && ++replies == PROBES) {
+                    if (test.equals(running) && ++test.replies == PROBES) {
                         running = null;
                         test.peer.path().failed().filterGone(test.endpoint);
                     }

@@ -22,7 +22,6 @@ import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
 import warren.agent.map.LocalNat;
 import warren.agent.map.PathSnapshot;
-import warren.cluster.node.BoundedMap;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.probe.Probe;
@@ -46,8 +45,6 @@ final class PathFinder {
     /// VXLAN packets.
     private static final long TRUST_SPREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final int MAX_PENDING = 10_000;
-
     interface Outbox {
         /// Sends a probe and returns its counter, or -1 if the peer has no key yet.
         ///
@@ -55,26 +52,13 @@ final class PathFinder {
         long send(Peer peer, Endpoint to, int hops, int length);
     }
 
-    private enum Purpose {
-        /// Tests an endpoint of the peer's tunnel.
-        REACH,
-        /// Asks the peer to relay to this node.
-        REGISTER,
-        /// Asks the peer, through the tunnel, to probe this node.
-        CALL
-    }
-
-    private record PendingProbe(NodeId peer, Endpoint to, Purpose purpose) {}
-
-    private final Outbox outbox;
     private final long startNanos;
     private final NavigableMap<NodeId, Peer> peers = new TreeMap<>();
     private final Relays relays = new Relays();
     private final RelayEndpoints relayEndpoints = new RelayEndpoints();
     private final RelaySelector selector = new RelaySelector(relays, relayEndpoints, peers);
-    private final Map<Long, PendingProbe> pending = BoundedMap.byAge(MAX_PENDING);
     private final EntryPoints entryPoints;
-    private final CheckRequests requests;
+    private final PathRequests requests;
     private final TunnelChecker checker;
     private final VxlanChecker vxlanChecker;
     private final FilterWatch filterWatch;
@@ -94,9 +78,8 @@ final class PathFinder {
             EchoOutbox echoes,
             BiConsumer<NodeId, Boolean> testEntryPoint,
             long nowNanos) {
-        this.outbox = outbox;
         this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), nowNanos);
-        this.requests = new CheckRequests(outbox, echoes);
+        this.requests = new PathRequests(outbox, echoes);
         this.checker = new TunnelChecker(requests, entryPoints::requestChecks, nowNanos);
         this.vxlanChecker = new VxlanChecker(requests, nowNanos);
         this.filterWatch = new FilterWatch(requests, nowNanos);
@@ -254,37 +237,12 @@ final class PathFinder {
 
     /// Handles the reply to any probe, and returns whether to call [#run] now.
     boolean answered(Peer peer, Probe reply, Endpoint from, long nowNanos) {
-        long counter = reply.counter();
-        Endpoint seen = Objects.requireNonNull(reply.seen());
-        PendingProbe request = pending.get(counter);
-        if (request == null) { // another kind of probe, or a replay: it changes no endpoint
-            boolean due = requests.probeAnswered(peer, reply, nowNanos);
-            Endpoint at = from.withoutSource();
-            if (at.equals(peer.path().current())) {
-                changed |= peer.reached(at, seen, nowNanos);
-            }
-            return due;
+        Endpoint at = from.withoutSource();
+        // Only the reply to a pending request may change the endpoint, since others may be replays.
+        if (at.equals(peer.path().current())) {
+            changed |= peer.reached(at, Objects.requireNonNull(reply.seen()), nowNanos);
         }
-        if (!request.peer().equals(peer.id())) {
-            return false;
-        }
-        pending.remove(counter);
-        switch (request.purpose()) {
-            case REACH -> changed |= peer.reached(request.to(), seen, nowNanos);
-            case REGISTER -> {
-                relays.answered(peer.id(), nowNanos);
-                Endpoint tunnel = peer.path().current();
-                if (peer.registered(seen) && tunnel != null && peer.summary().isDirect()) {
-                    // This node's NAT mapping has changed, and other members need the new one.
-                    send(peer, tunnel, Purpose.REACH, 0);
-                }
-            }
-            case CALL -> peer.path().callReplied(nowNanos);
-        }
-        if (request.purpose() != Purpose.REGISTER) {
-            entryPoints.answered(peer, request.to(), nowNanos);
-        }
-        return true;
+        return requests.probeAnswered(peer, reply, nowNanos);
     }
 
     /// Sends the probes that are due, and returns when to call again.
@@ -294,7 +252,7 @@ final class PathFinder {
                         (id, at) -> {
                             Peer relay = peers.get(id);
                             if (relay != null) { // or it has just left
-                                send(relay, at, Purpose.REGISTER, 0);
+                                register(relay, at);
                             }
                         });
         checker.run(peers.values(), nowNanos);
@@ -324,21 +282,45 @@ final class PathFinder {
 
     private void probe(Peer peer, long nowNanos) {
         PeerPath.Round round = peer.path().next(nowNanos);
-        round.direct().forEach(at -> send(peer, at, Purpose.REACH, round.hops()));
+        round.direct().forEach(at -> reach(peer, at, round.hops()));
         if (round.call()) {
             call(peer);
         }
     }
 
-    private void call(Peer peer) {
-        send(peer, Endpoint.of(inside(peer), NftRuleset.INSIDE_PORT), Purpose.CALL, 0);
+    /// Tests an endpoint of the peer's tunnel.
+    ///
+    /// @param hops the probe's TTL; 0 for the default
+    private void reach(Peer peer, Endpoint to, int hops) {
+        requests.probe(peer, to, hops == 0 ? ProbeSocket.HOPS : hops, Probe.LENGTH, (reply, nowNanos) -> {
+            changed |= peer.reached(to, Objects.requireNonNull(reply.seen()), nowNanos);
+            entryPoints.answered(peer, to, nowNanos);
+            return true;
+        });
     }
 
-    private void send(Peer peer, Endpoint to, Purpose purpose, int hops) {
-        long counter = outbox.send(peer, to, hops == 0 ? ProbeSocket.HOPS : hops, Probe.LENGTH);
-        if (counter >= 0) {
-            pending.put(counter, new PendingProbe(peer.id(), to, purpose));
-        }
+    /// Asks the peer, through the tunnel, to probe this node.
+    private void call(Peer peer) {
+        Endpoint to = Endpoint.of(inside(peer), NftRuleset.INSIDE_PORT);
+        requests.probe(peer, to, Probe.LENGTH, (_, nowNanos) -> {
+            peer.path().callReplied(nowNanos);
+            entryPoints.answered(peer, to, nowNanos);
+            return true;
+        });
+    }
+
+    /// Asks a member to relay to this node.
+    private void register(Peer relay, Endpoint at) {
+        requests.probe(relay, at, Probe.LENGTH, (reply, nowNanos) -> {
+            relays.answered(relay.id(), nowNanos);
+            Endpoint tunnel = relay.path().current();
+            boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));
+            if (moved && tunnel != null && relay.summary().isDirect()) {
+                // This node's NAT mapping has changed, and other members need the new one.
+                reach(relay, tunnel, 0);
+            }
+            return true;
+        });
     }
 
     private long dueNanos(long nowNanos) {
@@ -396,7 +378,7 @@ final class PathFinder {
 
         @Override
         public void probe(Peer entryPoint, Endpoint to) {
-            send(entryPoint, to, Purpose.REACH, 0);
+            reach(entryPoint, to, 0);
         }
 
         @Override

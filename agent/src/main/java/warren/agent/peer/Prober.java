@@ -164,14 +164,15 @@ final class Prober implements PathFinder.Outbox {
     ///
     /// @param onChange called if a peer's MTU has changed
     long measure(Collection<Peer> peers, Runnable onChange, long nowNanos) {
-        long count =
-                peers.stream()
-                        .map(Peer::session)
-                        .filter(it -> it != null && it.isBusy(nowNanos))
-                        .count();
-        busy = count > 0;
-        long pauseNanos = Math.max(PAUSE_NANOS, count * SHARE_NANOS);
-        long vxlanCount = peers.stream().filter(peer -> peer.vxlan() != null).count();
+        int busyCount = 0;
+        int vxlanCount = 0;
+        for (Peer peer : peers) {
+            ProbeSession session = peer.session();
+            busyCount += session != null && session.isBusy(nowNanos) ? 1 : 0;
+            vxlanCount += peer.vxlan() != null ? 1 : 0;
+        }
+        busy = busyCount > 0;
+        long pauseNanos = Math.max(PAUSE_NANOS, busyCount * SHARE_NANOS);
         long vxlanPauseNanos = Math.max(pauseNanos, vxlanCount * VXLAN_SHARE_NANOS);
         long dueNanos = giveTurn(peers, nowNanos);
         int rounds = 0;
@@ -212,6 +213,10 @@ final class Prober implements PathFinder.Outbox {
 
     /// Gives a turn to the narrow path that has waited longest, and returns when to call again.
     private long giveTurn(Collection<Peer> peers, long nowNanos) {
+        if (turnNanos - nowNanos > 0) {
+            return turnNanos;
+        }
+        turnNanos = nowNanos + TURN_NANOS;
         ProbeSession next = null;
         for (Peer peer : peers) {
             ProbeSession session = peer.session();
@@ -226,10 +231,7 @@ final class Prober implements PathFinder.Outbox {
         if (next == null) {
             return nowNanos + IDLE_NANOS;
         }
-        if (turnNanos - nowNanos <= 0) {
-            turnNanos = nowNanos + TURN_NANOS;
-            next.startTurn(nowNanos + PAUSE_NANOS);
-        }
+        next.startTurn(nowNanos + PAUSE_NANOS);
         return turnNanos;
     }
 

@@ -33,7 +33,7 @@ final class TunnelChecker {
 
     private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
 
-    private final CheckRequests requests;
+    private final PathRequests requests;
     private final Runnable onTrouble;
 
     private long roundNanos;
@@ -42,7 +42,7 @@ final class TunnelChecker {
     private boolean working;
 
     /// @param onTrouble called while a running peer leaves large packets unanswered
-    TunnelChecker(CheckRequests requests, Runnable onTrouble, long nowNanos) {
+    TunnelChecker(PathRequests requests, Runnable onTrouble, long nowNanos) {
         this.requests = requests;
         this.onTrouble = onTrouble;
         this.roundNanos = nowNanos;

@@ -22,14 +22,14 @@ final class VxlanChecker {
     /// The shortest time between two turns of the same peer.
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final CheckRequests requests;
+    private final PathRequests requests;
 
     private long roundNanos;
     private long turnNanos;
     private boolean hasPaths;
     private boolean working;
 
-    VxlanChecker(CheckRequests requests, long nowNanos) {
+    VxlanChecker(PathRequests requests, long nowNanos) {
         this.requests = requests;
         this.roundNanos = nowNanos;
         this.turnNanos = nowNanos;

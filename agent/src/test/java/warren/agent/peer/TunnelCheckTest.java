@@ -71,6 +71,18 @@ class TunnelCheckTest {
     }
 
     @Test
+    void aTrialNeedsSevenRepliesInOneRound() {
+        TunnelCheck check = new TunnelCheck(true, false, true);
+        TunnelCheck.Round round = check.next();
+        assertEquals(8, round.large());
+        for (int i = 0; i < 6; i++) {
+            assertFalse(check.answered(round, Reply.LARGE));
+        }
+        assertFalse(check.answered(check.next(), Reply.LARGE));
+        assertTrue(check.answered(round, Reply.LARGE));
+    }
+
+    @Test
     void aPeerThatDropsPingsNeedsNoBurst() {
         TunnelCheck check = new TunnelCheck(false, false, false);
         check.next();

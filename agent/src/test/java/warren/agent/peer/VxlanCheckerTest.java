@@ -38,7 +38,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     }
 
     private final Random random = new Random(Long.getLong("warren.seed", 1));
-    private final CheckRequests requests = new CheckRequests(this, this);
+    private final PathRequests requests = new PathRequests(this, this);
     private final VxlanChecker checker = new VxlanChecker(requests, 0);
     private final List<Peer> peers = new ArrayList<>();
     private final Queue<Runnable> replies = new ArrayDeque<>();

@@ -9,10 +9,11 @@ import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
-/// Sends the probes and echo requests with which paths are checked, and passes each reply to the
-/// handler of its request. A lost request is eventually forgotten. Confined to the `paths` loop.
-final class CheckRequests {
-    private static final int MAX_PENDING = 4096;
+/// Sends the probes and echo requests with which paths are found and checked, and passes each reply
+/// to the handler of its request. A lost request is eventually forgotten. Confined to the `paths`
+/// loop.
+final class PathRequests {
+    private static final int MAX_PENDING = 10_000;
 
     interface ProbeHandler {
         /// Returns whether the reply has changed a path, so that [PathFinder#run] is due.
@@ -33,15 +34,22 @@ final class CheckRequests {
     private final Map<Long, PendingProbe> pendingProbes = BoundedMap.byAge(MAX_PENDING);
     private final Map<Long, EchoHandler> pendingEchoes = BoundedMap.byAge(MAX_PENDING);
 
-    CheckRequests(PathFinder.Outbox probes, EchoOutbox echoes) {
+    PathRequests(PathFinder.Outbox probes, EchoOutbox echoes) {
         this.probes = probes;
         this.echoes = echoes;
     }
 
     /// @param length of the UDP payload
     void probe(Peer peer, Endpoint to, int length, ProbeHandler handler) {
-        long counter = probes.send(peer, to, ProbeSocket.HOPS, length);
-        pendingProbes.put(counter, new PendingProbe(peer, handler));
+        probe(peer, to, ProbeSocket.HOPS, length, handler);
+    }
+
+    /// @param hops the probe's TTL
+    void probe(Peer peer, Endpoint to, int hops, int length, ProbeHandler handler) {
+        long counter = probes.send(peer, to, hops, length);
+        if (counter >= 0) {
+            pendingProbes.put(counter, new PendingProbe(peer, handler));
+        }
     }
 
     /// Probes the endpoint that the tunnel uses. Does nothing on a relayed path, because a relay
