@@ -51,7 +51,8 @@ final class Check {
                                             new Timeline(
                                                     new Connectivity(world).supports(flow),
                                                     deadlines.traffic(flow),
-                                                    watch)));
+                                                    watch,
+                                                    deadlines.isFaultDelayed())));
         }
     }
 

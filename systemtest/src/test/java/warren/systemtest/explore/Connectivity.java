@@ -66,7 +66,8 @@ record Connectivity(World world) {
     }
 
     private static boolean filtersDirectPath(Step filter, Flow flow) {
-        return flow.nodes().containsAll(List.of(filter.node(), filter.option("peer", filter.node())));
+        return flow.nodes()
+                .containsAll(List.of(filter.node(), filter.option("peer", filter.node())));
     }
 
     boolean reachesEntryPoint(Node client) {

@@ -21,6 +21,11 @@ record Deadlines(World world, int slack) {
         return STANDARD + extra + slack;
     }
 
+    /// A filter that drops only handshakes has no effect until a session expires.
+    boolean isFaultDelayed() {
+        return world.faults().stream().anyMatch(it -> it.injects(FaultKind.DROP_HANDSHAKES));
+    }
+
     /// The time until `status`, `why` and `doctor` must describe the present state.
     int reports() {
         int traffic = world.pairs().stream().mapToInt(this::traffic).max().orElse(STANDARD + slack);

@@ -50,7 +50,10 @@ final class JudgesTest {
     /// @param results one attempt every 10 s, `+` if it passed; the last one must complete the
     /// check
     private static String traffic(boolean required, String results) {
-        Timeline timeline = new Timeline(required, 30, 20);
+        return traffic(new Timeline(required, 30, 20, false), results);
+    }
+
+    private static String traffic(Timeline timeline, String results) {
         for (int i = 0; i < results.length(); i++) {
             assertFalse(timeline.isComplete(), results);
             timeline.add(
@@ -63,6 +66,13 @@ final class JudgesTest {
         }
         assertTrue(timeline.isComplete(), results);
         return timeline.verdict().map(it -> Labels.of(it.rule())).orElse("");
+    }
+
+    @Test
+    void theLimitOfADelayedFaultCountsFromTheFirstFailure() {
+        assertEquals("", traffic(new Timeline(true, 30, 20, true), "++---+++"));
+        assertEquals("unstable", traffic(new Timeline(true, 30, 20, true), "++----+++"));
+        assertEquals("unstable", traffic(true, "++---+++"));
     }
 
     @Test

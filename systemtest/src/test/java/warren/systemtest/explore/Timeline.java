@@ -20,15 +20,19 @@ final class Timeline {
     record Attempt(Flow flow, int start, Result result) {}
 
     private final boolean required;
-    private final int deadline;
+    private final int limit;
+    private final boolean delayed;
     private final int watch;
     private final List<Attempt> attempts = new ArrayList<>();
 
     /// @param required whether the pair has a supported path
     /// @param watch how long traffic must pass without a failure
-    Timeline(boolean required, int deadline, int watch) {
+    /// @param delayed whether the fault takes effect at an unknown time. The limit then counts from
+    ///     the first failure
+    Timeline(boolean required, int limit, int watch, boolean delayed) {
         this.required = required;
-        this.deadline = deadline;
+        this.limit = limit;
+        this.delayed = delayed;
         this.watch = watch;
     }
 
@@ -47,7 +51,7 @@ final class Timeline {
         int streak = lastFailure() + 1;
         return streak < attempts.size()
                 ? now - attempts.get(streak).start() >= watch
-                : now >= deadline + OVERTIME;
+                : now >= deadline() + OVERTIME;
     }
 
     /// The latest attempt, if the one before it had the same result.
@@ -60,7 +64,7 @@ final class Timeline {
 
     synchronized Optional<Violation> verdict() {
         int index = lastFailure();
-        if (!required || index < 0 || attempts.get(index).start() < deadline) {
+        if (!required || index < 0 || attempts.get(index).start() < deadline()) {
             return Optional.empty();
         }
         Attempt failure = attempts.get(index);
@@ -74,7 +78,16 @@ final class Timeline {
                 new Violation(
                         hadRecovered ? Violation.Rule.UNSTABLE : missed,
                         Labels.of(failure.result()),
-                        "%s must work after %d s: %s".formatted(failure.flow(), deadline, this)));
+                        "%s must work after %d s: %s".formatted(failure.flow(), deadline(), this)));
+    }
+
+    private int deadline() {
+        return limit
+                + attempts.stream()
+                        .filter(it -> delayed && it.result() != Result.PASSED)
+                        .mapToInt(Attempt::start)
+                        .findFirst()
+                        .orElse(0);
     }
 
     private int lastFailure() {
