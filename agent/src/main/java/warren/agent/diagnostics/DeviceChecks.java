@@ -69,7 +69,8 @@ public record DeviceChecks(
                             "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
                     : null;
         }
-        return host.answersPings(device.address(), LARGE_PINGS, NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
+        return host.answersPings(
+                        device.address(), LARGE_PINGS, NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
                 ? null
                 : ProblemCode.DEVICE_UNREACHABLE.of(
                         "%s and answers small pings, but none of %d bytes, so transfers hang"

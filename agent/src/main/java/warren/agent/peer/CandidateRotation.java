@@ -10,7 +10,7 @@ import warren.net.Endpoint;
 /// probe replies: the peer's agent may be down. Pure: time is a parameter.
 final class CandidateRotation {
     /// Two handshake attempts, `Rekey-Timeout` apart.
-    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private @Nullable Endpoint candidate;
     private List<Endpoint> candidates = List.of();

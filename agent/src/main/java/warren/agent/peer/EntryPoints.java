@@ -84,7 +84,10 @@ final class EntryPoints {
         }
 
         boolean isSilent() {
-            return unanswered > SILENT || peer.health().health().blamesPath();
+            TunnelCheck check = peer.health().check();
+            return unanswered > SILENT
+                    || peer.health().hasFailed()
+                    || (check != null && check.isOverdue());
         }
 
         /// Its own connection is better than another entry point's.

@@ -59,9 +59,8 @@ final class FailedEndpoints {
     /// @param trial whether another path worked until this one was tried
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
-        boolean blamedByTrial = trial && reason.blamesPath();
-        confirmed = blamedByTrial && count > 0 ? reason : null;
-        if (blamedByTrial && count == 0) {
+        confirmed = trial && reason.blamesPath() && count > 0 ? reason : null;
+        if (trial && count == 0) {
             count = 2; // the short backoff is for failures that the peer may have caused
         } else if (trial || failure.repaired || count == 0) {
             count = Math.min(count + 1, BACKOFF_SECONDS.length);

@@ -21,7 +21,7 @@ final class FilterWatch {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
-    private static final int DATA_PROBES = 4;
+    private static final int DATA_PROBES = 8;
 
     /// A test also has a plain probe, and one that resembles a handshake.
     private static final int PROBES = DATA_PROBES + 2;
@@ -57,7 +57,7 @@ final class FilterWatch {
             FailedEndpoints failed = running.peer.path().failed();
             if (running.replies > 0) {
                 failed.filterSeen(running.endpoint);
-            } else {
+            } else if (mayHaveExpired(running)) {
                 failed.unanswered(running.endpoint);
             }
             running = null;
@@ -76,6 +76,12 @@ final class FilterWatch {
             running = test;
             testNanos = nowNanos + TEST_NANOS;
         }
+    }
+
+    /// A peer without NAT keeps the endpoints in its record, so their silence means loss.
+    private static boolean mayHaveExpired(Test test) {
+        PeerEndpoints known = test.peer.endpoints();
+        return !known.relays().isEmpty() || !known.direct().contains(test.endpoint);
     }
 
     private void enqueue(Peer peer, long nowNanos) {

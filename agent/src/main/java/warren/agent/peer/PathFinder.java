@@ -216,7 +216,11 @@ final class PathFinder {
             if (vxlan != null) {
                 vxlan.request(nowNanos);
             }
-            return peer.health().check() == null;
+            // An alert takes the path of the peer's traffic, even over WebSocket. The tunnel cannot
+            // roam there if it has lost the session.
+            boolean found =
+                    !peer.path().works() && peer.path().probedFrom(from.withoutSource(), nowNanos);
+            return found || peer.health().check() == null;
         }
         if (length == ProbeLengths.VXLAN && vxlan != null) {
             vxlan.probed(nowNanos);
@@ -263,8 +267,8 @@ final class PathFinder {
         Set<Endpoint> inUse = new HashSet<>();
         for (Peer peer : peers.values()) {
             probe(peer, nowNanos);
-            if (peer.path().activity().isBusy(nowNanos) && peer.path().isRelayed()) {
-                inUse.add(Objects.requireNonNull(peer.path().current()));
+            if (peer.path().activity().isBusy(nowNanos)) {
+                inUse.addAll(peer.path().activeRelays());
             }
         }
         relays.use(inUse, nowNanos);
@@ -292,35 +296,48 @@ final class PathFinder {
     ///
     /// @param hops the probe's TTL; 0 for the default
     private void reach(Peer peer, Endpoint to, int hops) {
-        requests.probe(peer, to, hops == 0 ? ProbeSocket.HOPS : hops, Probe.LENGTH, (reply, nowNanos) -> {
-            changed |= peer.reached(to, Objects.requireNonNull(reply.seen()), nowNanos);
-            entryPoints.answered(peer, to, nowNanos);
-            return true;
-        });
+        requests.probe(
+                peer,
+                to,
+                hops == 0 ? ProbeSocket.HOPS : hops,
+                Probe.LENGTH,
+                (reply, nowNanos) -> {
+                    changed |= peer.reached(to, Objects.requireNonNull(reply.seen()), nowNanos);
+                    entryPoints.answered(peer, to, nowNanos);
+                    return true;
+                });
     }
 
     /// Asks the peer, through the tunnel, to probe this node.
     private void call(Peer peer) {
         Endpoint to = Endpoint.of(inside(peer), NftRuleset.INSIDE_PORT);
-        requests.probe(peer, to, Probe.LENGTH, (_, nowNanos) -> {
-            peer.path().callReplied(nowNanos);
-            entryPoints.answered(peer, to, nowNanos);
-            return true;
-        });
+        requests.probe(
+                peer,
+                to,
+                Probe.LENGTH,
+                (_, nowNanos) -> {
+                    peer.path().callReplied(nowNanos);
+                    entryPoints.answered(peer, to, nowNanos);
+                    return true;
+                });
     }
 
     /// Asks a member to relay to this node.
     private void register(Peer relay, Endpoint at) {
-        requests.probe(relay, at, Probe.LENGTH, (reply, nowNanos) -> {
-            relays.answered(relay.id(), nowNanos);
-            Endpoint tunnel = relay.path().current();
-            boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));
-            if (moved && tunnel != null && relay.summary().isDirect()) {
-                // This node's NAT mapping has changed, and other members need the new one.
-                reach(relay, tunnel, 0);
-            }
-            return true;
-        });
+        requests.probe(
+                relay,
+                at,
+                Probe.LENGTH,
+                (reply, nowNanos) -> {
+                    relays.answered(relay.id(), nowNanos);
+                    Endpoint tunnel = relay.path().current();
+                    boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));
+                    if (moved && tunnel != null && relay.summary().isDirect()) {
+                        // This node's NAT mapping has changed, and other members need the new one.
+                        reach(relay, tunnel, 0);
+                    }
+                    return true;
+                });
     }
 
     private long dueNanos(long nowNanos) {
@@ -347,11 +364,15 @@ final class PathFinder {
 
     /// Selects relays, tells each peer which it may use, and updates the snapshot.
     private void recompute(NodeId self, long nowNanos) {
-        changed = false;
         selector.select(self, nowNanos);
         for (Peer peer : peers.values()) {
             peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
+            Endpoint moved = selector.movedRelay(peer);
+            if (moved != null && peer.endpoints().alive()) {
+                peer.path().fallBackTo(moved, nowNanos);
+            }
         }
+        changed = renew(nowNanos);
         snapshot = describe(nowNanos);
     }
 

@@ -274,8 +274,7 @@ final class Peer {
                         path.works() && !path.isUnproven(),
                         outside == null || seesOwnAddress(outside) ? null : outside,
                         isAwaited(nowNanos),
-                        health.health().blamesPath()
-                                || (endpoints.alive() && path.isLost(nowNanos, CUT_OFF_NANOS)),
+                        isCutOff(nowNanos),
                         (indirect || session == null) ? 0 : session.mtu(),
                         usefulSize(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
@@ -283,6 +282,12 @@ final class Peer {
                         health.health(),
                         path.failed().confirmed(nowNanos));
         return !summary.equals(before);
+    }
+
+    /// If only the direction to the peer is blocked, its packets arrive, and only the check fails.
+    private boolean isCutOff(long nowNanos) {
+        boolean unreachable = health.hasFailed() || path.isLost(nowNanos, CUT_OFF_NANOS);
+        return health.health().blamesPath() || (endpoints.alive() && unreachable);
     }
 
     /// The path as of the last [#renew].
@@ -295,7 +300,7 @@ final class Peer {
                 summary.outside != null,
                 summary.vxlanBlocked,
                 answering,
-                summary.pending != null && !path.failed().isEmpty(),
+                path.needsNewSession(),
                 summary.health,
                 summary.avoided);
     }

@@ -31,6 +31,9 @@ final class PeerActivity {
     /// The smallest message that is answered: a handshake initiation.
     private static final int INITIATION_BYTES = 148;
 
+    /// Longer than the round trip of almost any path.
+    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
+
     /// How recently a large packet must have arrived for [#isReceiving]. That is shorter than a
     /// failing check, so packets from before a fault do not count.
     private static final long RECEIVING_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -47,6 +50,10 @@ final class PeerActivity {
     private long busyUntilNanos;
     private long observedNanos;
     private long receivingUntilNanos;
+
+    // Whether the device has begun a handshake and completed none, and when that was first seen.
+    private boolean awaitsHandshake;
+    private long handshakeBeganNanos;
 
     // A probe reply counts for these, as tunnel traffic does.
     private long sentWhenHeard;
@@ -69,6 +76,15 @@ final class PeerActivity {
             session = new Session(handshake, at);
         }
         contact = next(state, at, now);
+        if (state.rxBytes() < received || state.txBytes() < sent) {
+            received = 0;
+            sentWhenHeard = 0;
+        }
+        boolean waiting = handshake == null && state.txBytes() > 0;
+        if (!awaitsHandshake) {
+            handshakeBeganNanos = nowNanos;
+        }
+        awaitsHandshake = waiting;
         boolean increased = state.rxBytes() > received;
         if (state.rxBytes() - received >= TunnelCheck.USEFUL_SIZE) {
             // The packets may have arrived right after the previous observation.
@@ -76,9 +92,6 @@ final class PeerActivity {
         }
         observedNanos = nowNanos;
         busyUntilNanos = state.txBytes() == sent ? busyUntilNanos : nowNanos + BUSY_NANOS;
-        if (state.rxBytes() < received || state.txBytes() < sentWhenHeard) {
-            sentWhenHeard = state.txBytes();
-        }
         received = state.rxBytes();
         sent = state.txBytes();
         if (increased) {
@@ -154,13 +167,21 @@ final class PeerActivity {
         sentWhenHeard = sent;
     }
 
-    /// Restarts the silence timer, for another endpoint.
+    /// Restarts the timers, for another endpoint.
     void restart(long nowNanos) {
+        handshakeBeganNanos = nowNanos;
         heardNanos = nowNanos;
     }
 
     boolean isUnanswered(long nowNanos) {
-        return sent - sentWhenHeard >= UNANSWERED_BYTES && silentNanos(nowNanos) >= SILENCE_NANOS;
+        return sent - sentWhenHeard
+                        >= (isHandshakeOverdue(nowNanos) ? INITIATION_BYTES : UNANSWERED_BYTES)
+                && silentNanos(nowNanos) >= SILENCE_NANOS;
+    }
+
+    /// Whether the device has no session although it has had time for a handshake.
+    boolean isHandshakeOverdue(long nowNanos) {
+        return awaitsHandshake && nowNanos - handshakeBeganNanos >= HANDSHAKE_NANOS;
     }
 
     long silentNanos(long nowNanos) {

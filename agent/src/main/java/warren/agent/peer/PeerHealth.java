@@ -57,6 +57,12 @@ final class PeerHealth {
         return health;
     }
 
+    /// Whether the last check has failed. Silence counts only until the member's state or endpoint
+    /// changes, because the member may have been down.
+    boolean hasFailed() {
+        return health.blamesPath() || (health.isFailure() && !outdated);
+    }
+
     /// The running check; null if there is none.
     @Nullable TunnelCheck check() {
         return check;
@@ -109,7 +115,7 @@ final class PeerHealth {
 
     /// @param busy whether the tunnel carries more than gossip to the peer
     Need need(boolean busy, long nowNanos) {
-        if (endpoint == null) {
+        if (endpoint == null || path.awaitsObservation()) {
             return Need.NONE;
         }
         if (onTrial) {

@@ -65,8 +65,8 @@ final class PeerPath {
         static final Round NONE = new Round(List.of(), 0, false);
     }
 
-    /// How long direct endpoints have to reply: on first contact or after a relay has failed, and
-    /// otherwise.
+    /// How long direct endpoints have to reply: when a relay is the likely outcome, as on first
+    /// contact, and otherwise.
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -84,12 +84,6 @@ final class PeerPath {
     /// initiate at once, both handshakes fail, and WireGuard retries after 5 s.
     private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /// How long the peer may be silent behind a relay that works.
-    private static final long RELAYED_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
-
-    /// Without an agent, only the peer's tunnel replies, within 10 s (whitepaper section 6.5).
-    private static final long AGENTLESS_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
-
     /// How long the tunnel may take to apply the chosen endpoint.
     private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -98,13 +92,6 @@ final class PeerPath {
 
     // The peer's known endpoints.
     private List<Endpoint> direct = List.of();
-    private List<Endpoint> relays = List.of();
-
-    /// Whether it is behind a NAT, and needs relays itself.
-    private boolean behindNat;
-
-    /// Whether gossip lists it as alive.
-    private boolean alive;
 
     /// The source of the peer's last probe. It may be the only port that its NAT maps for this
     /// node.
@@ -112,7 +99,6 @@ final class PeerPath {
 
     // The endpoint in use, and whether it works.
     private @Nullable Endpoint current;
-    private @Nullable Endpoint lastDirect;
     private final PeerActivity activity;
 
     /// Whether the endpoint in use is presumed not to work.
@@ -131,14 +117,22 @@ final class PeerPath {
     private boolean pendingWritten;
     private long pendingUntilNanos;
 
+    /// Whether the previous endpoint left a handshake unanswered.
+    private boolean repeatsHandshake;
+
     private final CandidateRotation rotation = new CandidateRotation();
     private final FailedEndpoints failed = new FailedEndpoints();
+    private final Fallbacks fallbacks = new Fallbacks(failed);
 
     /// Whether the endpoint in use has failed its check. It stays lost, whatever else arrives.
     private boolean broken;
 
     /// The endpoint to return to if the current one fails its trial; null outside a trial.
     private @Nullable Endpoint beforeTrial;
+
+    /// Whether the trial's check has passed. That counts only if the next observation still shows
+    /// the endpoint: WireGuard may have roamed back, so that the check tested the previous path.
+    private boolean trialPassed;
 
     /// @param upgrades whether this end switches to better endpoints. If both did, they would
     ///     interfere
@@ -158,9 +152,7 @@ final class PeerPath {
     void update(PeerEndpoints endpoints, List<Endpoint> usable, long nowNanos) {
         boolean changed = !direct.equals(endpoints.direct());
         direct = endpoints.direct();
-        relays = List.copyOf(usable);
-        behindNat = !endpoints.relays().isEmpty();
-        alive = endpoints.alive();
+        fallbacks.update(endpoints, usable);
         if (changed && lost) {
             attempt.hurry(nowNanos);
             moved(nowNanos);
@@ -194,6 +186,12 @@ final class PeerPath {
             Endpoint working = isPeersTrial(endpoint) ? current : null;
             use(endpoint, nowNanos);
             beforeTrial = working;
+            if (isRelayed()) {
+                attempt.stop(); // its probes would reach the peer's NAT before the hole is punched
+            }
+        }
+        if (trialPassed) {
+            accept(nowNanos);
         }
         if (activity.observe(state, endpoint, now, nowNanos)) {
             everReceived = true;
@@ -225,9 +223,10 @@ final class PeerPath {
         current = endpoint;
         broken = false;
         beforeTrial = null;
+        trialPassed = false;
         activity.restart(nowNanos);
         if (endpoint != null && !isRelayed()) {
-            lastDirect = endpoint;
+            fallbacks.usedDirect(endpoint);
         }
         Kind now = kind();
         if (now != before) {
@@ -249,13 +248,23 @@ final class PeerPath {
 
     /// Notes that packets of a useful size pass at the endpoint in use.
     void checkPassed(long nowNanos) {
+        if (isOnTrial()) {
+            trialPassed = true;
+        } else {
+            accept(nowNanos);
+        }
+    }
+
+    private void accept(long nowNanos) {
+        trialPassed = false;
         failed.passed(Objects.requireNonNull(current));
+        fallbacks.passed(current);
         broken = false;
         beforeTrial = null;
         heard(nowNanos);
     }
 
-    /// Notes that they do not. A WebSocket connection filters nothing, so it is never blamed.
+    /// Notes a failed check. A WebSocket connection filters nothing, so it is never blamed.
     ///
     /// @param peerWorked whether the peer's previous check passed. If not, a failed trial says more
     ///     about the peer than about the endpoint
@@ -283,8 +292,16 @@ final class PeerPath {
     /// During a short silence the peer may be running a trial. That is no reason to return to a
     /// failed endpoint, or to leave a relay that still answers.
     private boolean mayTry(Endpoint endpoint, long nowNanos) {
-        boolean urgent = broken || isLost(nowNanos, RELAYED_SILENCE_NANOS);
-        if (!urgent && !upgrades && everReceived && isRelayed() && relays.contains(current)) {
+        if (broken && isRelayed() && fallbacks.hasNewRelay()) {
+            // A filter near either end would also affect the direct path.
+            return kinds.apply(endpoint).isRelay();
+        }
+        boolean urgent = broken || isLost(nowNanos, Fallbacks.RELAYED_SILENCE_NANOS);
+        if (!urgent
+                && !upgrades
+                && everReceived
+                && isRelayed()
+                && fallbacks.relays().contains(current)) {
             return false;
         }
         return (lost && !urgent)
@@ -376,7 +393,7 @@ final class PeerPath {
         return other == null || kinds.apply(one).compareTo(kinds.apply(other)) < 0;
     }
 
-    /// Uses a worse endpoint, which has answered while the current one has not.
+    /// Uses an endpoint without a trial, because it has answered and the current one is of no use.
     void fallBackTo(Endpoint endpoint, long nowNanos) {
         if (!endpoint.equals(current)) {
             attempt.stop();
@@ -385,13 +402,16 @@ final class PeerPath {
     }
 
     private void choose(Endpoint endpoint, long nowNanos) {
+        boolean overdue = activity.isHandshakeOverdue(nowNanos);
         switchTo(endpoint, direct, nowNanos);
+        repeatsHandshake = overdue;
         lost = false;
     }
 
     private void switchTo(Endpoint endpoint, List<Endpoint> candidates, long nowNanos) {
         pending = endpoint;
         pendingWritten = false;
+        repeatsHandshake = false;
         use(endpoint, nowNanos);
         rotation.startTurn(endpoint, candidates, nowNanos);
     }
@@ -414,7 +434,7 @@ final class PeerPath {
             rotation.stop();
         } else if (contact.state() == null || current == null) {
             switchTo(candidates.getFirst(), candidates, nowNanos);
-        } else if (contact.isConnected(now) || (kind() == Kind.WEBSOCKET && !lost)) {
+        } else if (contact.isConnected(now) || isPeerAtCurrent(nowNanos)) {
             rotation.stop();
         } else {
             Endpoint next = rotation.next(current, !lost, candidates, nowNanos);
@@ -426,6 +446,14 @@ final class PeerPath {
         }
     }
 
+    /// Whether probes show that the peer is at the endpoint in use, so that guessing cannot help.
+    private boolean isPeerAtCurrent(long nowNanos) {
+        return kind() == Kind.WEBSOCKET
+                ? !lost
+                : failed.contains(current)
+                        && activity.silentNanos(nowNanos) < CandidateRotation.TURN_NANOS;
+    }
+
     /// Returns the probes to send now. Call it at [#dueNanos], and after any event.
     Round next(long nowNanos) {
         if (isOnTrial()) {
@@ -434,13 +462,6 @@ final class PeerPath {
         }
         if (failed.takeRetry(nowNanos)) {
             moved(nowNanos);
-        }
-        if (kind() == Kind.WEBSOCKET_RELAY && !relays.contains(current)) {
-            // Once this node is registered over UDP, the relay ignores its connection.
-            relays.stream()
-                    .filter(it -> kinds.apply(it) == Kind.RELAY)
-                    .findFirst()
-                    .ifPresent(it -> choose(it, nowNanos));
         }
         if (attempt.isRunning()) {
             finishIfDone(nowNanos);
@@ -467,7 +488,7 @@ final class PeerPath {
         Endpoint best = attempt.takeBest(nowNanos);
         if (best != null && isWanted(best)) {
             attempt.stop();
-            Endpoint working = (!lost && (everReceived || isRelayed())) ? current : null;
+            Endpoint working = (!lost && (everReceived || isIndirect(current))) ? current : null;
             if (working == null) {
                 failed.retriedUrgently(best, nowNanos);
             }
@@ -475,9 +496,11 @@ final class PeerPath {
             beforeTrial = working;
             return;
         }
+        List<Endpoint> relays = fallbacks.relays();
         boolean first = !everReceived && !relays.isEmpty();
         boolean relayDied = isRelayed() && !relays.isEmpty() && !relays.contains(current);
-        long timeout = first || relayDied ? FIRST_NANOS : TIMEOUT_NANOS;
+        boolean awaited = lost && !isRelayed() && fallbacks.isPeerWaiting();
+        long timeout = first || relayDied || awaited ? FIRST_NANOS : TIMEOUT_NANOS;
         timeout += lost ? headStartNanos() : 0;
         boolean satisfied = !lost && !isImprovable();
         if (satisfied || attempt.hasFailed(timeout, nowNanos)) {
@@ -499,15 +522,16 @@ final class PeerPath {
     /// only on-link, because its other endpoints need hole punching from both sides.
     private List<Endpoint> probeTargets() {
         Set<Endpoint> all = new LinkedHashSet<>(direct);
-        if (lastDirect != null) {
-            all.add(lastDirect);
+        if (fallbacks.lastDirect() != null) {
+            all.add(fallbacks.lastDirect());
         }
         if (source != null) {
             all.add(source);
         }
         boolean awaited =
-                !relays.isEmpty() || attempt.lastRoundNanos() - lostNanos < RELAY_SEARCH_NANOS;
-        if (lost && !everReceived && !isRelayed() && behindNat && awaited) {
+                !fallbacks.relays().isEmpty()
+                        || attempt.lastRoundNanos() - lostNanos < RELAY_SEARCH_NANOS;
+        if (lost && !everReceived && !isRelayed() && fallbacks.peerNeedsRelays() && awaited) {
             all.removeIf(each -> !isNear(each) && !each.equals(source));
         } else if (!lost && current != null) {
             all.removeIf(each -> !isBetter(each, current));
@@ -515,27 +539,15 @@ final class PeerPath {
         return new ArrayList<>(all);
     }
 
-    /// Chooses the first relay, or the next if the peer does not reply through the current one.
-    /// After the last comes the previous direct endpoint, because a peer whose agent is down
-    /// replies to no probe.
     private void fallBack(long nowNanos) {
-        List<Endpoint> all = new ArrayList<>(relays);
-        if (lastDirect != null && !all.isEmpty()) {
-            all.add(lastDirect);
-        }
-        if (broken) {
-            all.removeIf(each -> !each.equals(current) && !mayTry(each, nowNanos));
-        }
-        int at = current == null ? -1 : all.indexOf(current);
-        long timeout = isRelayed() ? RELAYED_SILENCE_NANOS : 0;
-        timeout = alive ? timeout : AGENTLESS_SILENCE_NANOS;
-        if (all.isEmpty() || (at >= 0 && !broken && activity.silentNanos(nowNanos) < timeout)) {
-            return;
-        }
-        Endpoint next = all.get((at + 1) % all.size());
-        if (!next.equals(current)) {
+        Endpoint next =
+                broken
+                        ? fallbacks.afterFailure(current, it -> mayTry(it, nowNanos))
+                        : fallbacks.afterSilence(current, activity.silentNanos(nowNanos));
+        if (next != null) {
             failed.retriedUrgently(next, nowNanos);
             choose(next, nowNanos);
+            repeatsHandshake = repeatsHandshake && fallbacks.takeHandshake();
         }
     }
 
@@ -547,6 +559,12 @@ final class PeerPath {
     /// The endpoint to set in the tunnel's device; null to keep the one that it has.
     @Nullable Endpoint pending() {
         return pending;
+    }
+
+    /// Whether the switch to [#pending] must start a handshake at once. A filter may drop only
+    /// handshakes, and WireGuard would repeat an unanswered one only after 5 s.
+    boolean needsNewSession() {
+        return pending != null && (repeatsHandshake || !failed.isEmpty());
     }
 
     @Nullable Endpoint current() {
@@ -566,9 +584,18 @@ final class PeerPath {
         return beforeTrial != null;
     }
 
+    /// Whether the next [#observe] ends the trial.
+    boolean awaitsObservation() {
+        return trialPassed;
+    }
+
     /// Whether a trial would return to a relay or to WebSocket if it failed.
     boolean mayReturnToIndirect() {
-        return beforeTrial != null && !kinds.apply(beforeTrial).isDirectUdp();
+        return isIndirect(beforeTrial);
+    }
+
+    private boolean isIndirect(@Nullable Endpoint endpoint) {
+        return endpoint != null && !kinds.apply(endpoint).isDirectUdp();
     }
 
     /// Whether the endpoint in use must pass a check before relay selection may rely on it.
@@ -578,7 +605,15 @@ final class PeerPath {
 
     /// The direct endpoint that was left because it failed its check; null if there is none.
     @Nullable Endpoint abandoned() {
-        return failed.contains(lastDirect) ? lastDirect : null;
+        return failed.contains(fallbacks.lastDirect()) ? fallbacks.lastDirect() : null;
+    }
+
+    /// The relays that carry the traffic, or are about to.
+    List<Endpoint> activeRelays() {
+        if (current != null && isRelayed()) {
+            return List.of(current);
+        }
+        return lost && everReceived && fallbacks.isPeerAlive() ? fallbacks.relays() : List.of();
     }
 
     FailedEndpoints failed() {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.peer.Peer.Summary;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -104,6 +105,14 @@ final class RelaySelector {
         return Stream.of(entryPoints, both)
                 .flatMap(it -> relays.of(self, peer.id(), it).stream())
                 .toList();
+    }
+
+    /// The new endpoint of the peer's relay, if this node's registration there has moved from UDP
+    /// to WebSocket or back; otherwise null. A relay ignores packets from a former registration.
+    @Nullable Endpoint movedRelay(Peer peer) {
+        Summary path = peer.summary();
+        Endpoint registered = path.relay() == null ? null : usable.get(path.relay());
+        return Loopback.role(registered) == Loopback.role(path.at()) ? null : registered;
     }
 
     private boolean isEntryPoint(NodeId id) {

@@ -67,7 +67,8 @@ final class Relays {
                 });
     }
 
-    /// Sets the relays that carry traffic now. They are probed more often.
+    /// Sets the relays that carry traffic, or are about to. They are probed at once, since the NAT
+    /// mapping of a registration may be gone, and then more often.
     void use(Set<Endpoint> inUse, long nowNanos) {
         for (Entry entry : entries.values()) {
             boolean before = entry.busy;

@@ -68,7 +68,7 @@ final class TunnelCheck {
     private final boolean trial;
     private final boolean doubtful;
     private final boolean expectsPingReply;
-    private final Map<Integer, Integer> largeReplies = new HashMap<>();
+    private final Map<Round, Integer> largeReplies = new HashMap<>();
 
     private int round;
     private int firstValidRound;
@@ -100,6 +100,7 @@ final class TunnelCheck {
             lastReplyRound = round;
         }
         firstValidRound = round;
+        largeReplies.clear();
         best = Reply.NONE;
         packetsCross = false;
     }
@@ -123,19 +124,39 @@ final class TunnelCheck {
         bestReplies += reply == best ? 1 : 0;
         pingAnswered |= reply != Reply.PROBE && !request.toAgent();
         return reply == Reply.LARGE
-                && largeReplies.merge(request.number, 1, Integer::sum) >= quorum(request);
+                && largeReplies.merge(request, 1, Integer::sum) >= quorum(request);
     }
 
     private int quorum(Round request) {
-        if (doubtful) {
+        if (doubtful || lostMostBefore(request)) {
             return DOUBTFUL_QUORUM;
         }
         return request.isLate() || request.large > 1 ? QUORUM : 1;
     }
 
+    /// Whether earlier rounds lost more than half of their large requests. Rounds without any reply
+    /// do not count, because an outage that has ended says nothing about loss.
+    private boolean lostMostBefore(Round request) {
+        int requests = 0;
+        int replies = 0;
+        for (Map.Entry<Round, Integer> earlier : largeReplies.entrySet()) {
+            if (earlier.getKey().number < request.number) {
+                requests += earlier.getKey().large;
+                replies += earlier.getValue();
+            }
+        }
+        return 2 * replies < requests;
+    }
+
     /// Whether the peer's kernel has answered a ping during this check.
     boolean wasPingAnswered() {
         return pingAnswered;
+    }
+
+    /// Whether the check has run for longer than a failure normally takes. Under heavy loss, lucky
+    /// replies and changes of the endpoint keep postponing the result.
+    boolean isOverdue() {
+        return round >= ROUNDS + TRIAL_ROUNDS;
     }
 
     /// The fault that the replies so far point to; null if it is too early to tell.

@@ -158,7 +158,7 @@ final class TunnelChecker {
         requests.echo(peer, peer.usefulSize(), false, (_, _) -> false);
     }
 
-    /// Whether a check at either end of a path needs the tunnel's current counters.
+    /// Whether a check at either end of a path needs the tunnel's current counters and endpoints.
     boolean isAlerted(long nowNanos) {
         return alertedUntilNanos - nowNanos > 0;
     }
@@ -183,6 +183,9 @@ final class TunnelChecker {
         boolean passed = request.check.answered(request.round, request.reply);
         if (passed) {
             health.passed(nowNanos);
+            if (request.peer.path().awaitsObservation()) {
+                alertedUntilNanos = nowNanos + ALERT_NANOS;
+            }
         } else if (request.round.isLate()) {
             onTrouble.run();
         }

@@ -223,7 +223,7 @@ class FilteredPathSimulationTest {
         install(filter, hub, member);
         pass(60);
         assertFalse(history.toString().contains("ECHOES_DROPPED"), describe(hub));
-        assertTrue(history.toString().contains("from the hub [Direct, FILTERED]"), describe(hub));
+        assertEquals(TunnelHealth.FILTERED, hub.describe(filtered).health(), describe(hub));
     }
 
     @ParameterizedTest
@@ -242,8 +242,9 @@ class FilteredPathSimulationTest {
             pass(1);
             direct += filtered.path(hub).isIndirect() ? 0 : 1;
         }
-        // About one trial in two hundred passes by chance, and the next check has to undo it.
-        assertTrue(direct <= 60, describe(hub));
+        // With loss in one direction, about one trial in two hundred passes by chance, and the next
+        // check has to undo it.
+        assertTrue(direct <= (alsoOutbound ? 12 : 60), describe(hub));
     }
 
     @Test
@@ -312,7 +313,9 @@ class FilteredPathSimulationTest {
         for (int i = 0; i < peers; i++) {
             node.talkTo(internet.add(SimulatedNat.NONE));
         }
-        internet.pass(TimeUnit.SECONDS.toNanos(60));
+        // Ends before the sessions are renewed. Handshakes that cross lose a ping, which adds
+        // checks.
+        internet.pass(TimeUnit.SECONDS.toNanos(15));
         long before = node.echoBytes();
         internet.pass(TimeUnit.SECONDS.toNanos(100));
         assertEquals(10, (node.echoBytes() - before) / 1200.0, 1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,12 +22,12 @@ class PathChangesTest {
     private SimulatedPaths a;
     private SimulatedPaths b;
 
-    private void start(SimulatedNat nat) {
+    private void start(SimulatedNat nat, Function<SimulatedNat, SimulatedPaths> add) {
         internet.add(SimulatedNat.NONE);
         internet.add(SimulatedNat.NONE);
-        a = internet.add(nat);
+        a = add.apply(nat);
         internet.pass(TimeUnit.SECONDS.toNanos(20));
-        b = internet.add(nat);
+        b = add.apply(nat);
         a.talkTo(b);
         b.talkTo(a);
     }
@@ -60,7 +61,7 @@ class PathChangesTest {
 
     @Test
     void traversesPermissiveRoutersWithinSeconds() {
-        start(SimulatedNat.ACCEPTING);
+        start(SimulatedNat.ACCEPTING, internet::addAtRandom);
         double seconds = secondsUntilDirect();
         System.out.printf("accepting routers: %.1f s%n", seconds);
         assertTrue(seconds < 10, seconds + " s");
@@ -68,7 +69,7 @@ class PathChangesTest {
 
     @Test
     void recoversFromALostNatMapping() {
-        start(SimulatedNat.PORT_RESTRICTED);
+        start(SimulatedNat.PORT_RESTRICTED, internet::addAtRandom);
         assertTrue(secondsUntilDirect() < 10);
         internet.pass(TimeUnit.SECONDS.toNanos(30));
         a.router().restart();
@@ -80,7 +81,7 @@ class PathChangesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 200, 400, 600, 800})
     void aPathThatIsBlockedOneWayIsReplacedByARelay(int millis) {
-        start(SimulatedNat.NONE);
+        start(SimulatedNat.NONE, internet::add);
         assertTrue(secondsUntilDirect() < 10);
         internet.pass(TimeUnit.MILLISECONDS.toNanos(30_000 + millis));
         internet.block((to, from) -> to == b && from.equals(a.router().address()));

@@ -2,6 +2,8 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +66,15 @@ class PeerHealthTest {
         health.start();
         health.failed(TunnelHealth.SILENT, 0);
         assertEquals(expected, health.health());
+    }
+
+    @Test
+    void silenceFromBeforeAMemberReturnedIsNoFailure() {
+        health.update(false, 0);
+        health.failed(TunnelHealth.SILENT, 0);
+        assertTrue(health.hasFailed());
+        health.update(true, 0);
+        assertFalse(health.hasFailed());
     }
 
     @Test

@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -126,6 +127,49 @@ class PeerPathTest {
 
         assertEquals(RELAY, path.pending());
         assertEquals(TunnelHealth.SMALL_ONLY, path.failed().confirmed(nowNanos));
+    }
+
+    private void passATrial() {
+        working = Set.of(RELAY);
+        pass(10);
+        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, nowNanos);
+        observe(FAR, ++received, sent);
+        path.checkPassed(nowNanos);
+        assertTrue(path.isOnTrial());
+    }
+
+    @Test
+    void aTrialSucceedsOnceTheTunnelIsSeenAtTheEndpoint() {
+        passATrial();
+        observe(FAR, ++received, sent);
+        assertFalse(path.isUnproven());
+    }
+
+    @Test
+    void repliesAfterTheTunnelHasRoamedBackProveNothing() {
+        passATrial();
+        observe(RELAY, ++received, sent);
+        assertTrue(path.failed().contains(FAR));
+    }
+
+    @Test
+    void aSwitchRepeatsAHandshakeOnlyIfItIsOverdue() {
+        observe(FAR, 0, 148);
+        path.fallBackTo(RELAY, TimeUnit.SECONDS.toNanos(1));
+        assertTrue(path.needsNewSession());
+        path.fallBackTo(OTHER, TimeUnit.MILLISECONDS.toNanos(1100));
+        assertFalse(path.needsNewSession());
+    }
+
+    @Test
+    void oneUnansweredHandshakeLosesThePathButNotAtOnce() {
+        observe(FAR, 5000, 0);
+        nowNanos = TimeUnit.MINUTES.toNanos(1);
+        observe(FAR, 0, 148);
+        assertTrue(path.works());
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        observe(FAR, 0, 148);
+        assertFalse(path.works());
     }
 
     @Test

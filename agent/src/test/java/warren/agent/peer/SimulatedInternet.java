@@ -2,11 +2,11 @@
 package warren.agent.peer;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -20,13 +20,19 @@ final class SimulatedInternet {
     /// The length of the IPv4 and UDP headers.
     private static final int HEADERS = 28;
 
-    private record Event(long atNanos, long number, Runnable what) {}
+    private record Event(long atNanos, long number, Runnable what) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            return atNanos == other.atNanos
+                    ? Long.compare(number, other.number)
+                    : Long.compare(atNanos, other.atNanos);
+        }
+    }
 
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final List<SimulatedPaths> nodes = new ArrayList<>();
     private final Map<IpAddress, SimulatedPaths> byAddress = new HashMap<>();
+    private final Random random;
     private long numbers;
     private long nowNanos;
     private long probeBytes;
@@ -40,6 +46,19 @@ final class SimulatedInternet {
     private Filter filter = (_, _, _, _) -> false;
 
     private boolean seesThroughDisguises;
+
+    SimulatedInternet() {
+        this(new Random(Long.getLong("warren.seed", 1)));
+    }
+
+    SimulatedInternet(Random random) {
+        this.random = random;
+    }
+
+    /// A random delay below this bound.
+    long jitter(long boundNanos) {
+        return random.nextLong(boundNanos);
+    }
 
     /// Makes the filter tell disguised probes from WireGuard's own packets.
     void seeThroughDisguises() {
@@ -68,13 +87,23 @@ final class SimulatedInternet {
         blocked = what;
     }
 
+    /// Adds a node whose timers run in step with those of the others.
     SimulatedPaths add(SimulatedNat nat) {
+        return add(nat, TimeUnit.MILLISECONDS.toNanos(nodes.size() + 1));
+    }
+
+    /// Adds a node that starts at a random time within the next second.
+    SimulatedPaths addAtRandom(SimulatedNat nat) {
+        return add(nat, nowNanos + jitter(TimeUnit.SECONDS.toNanos(1)));
+    }
+
+    private SimulatedPaths add(SimulatedNat nat, long startNanos) {
         int number = nodes.size() + 1;
         IpAddress address = IpAddress.v4(198 << 24 | 18 << 16 | number);
         SimulatedPaths node = new SimulatedPaths(this, number, nat, address);
         nodes.add(node);
         byAddress.put(address, node);
-        node.start();
+        node.start(startNanos);
         return node;
     }
 

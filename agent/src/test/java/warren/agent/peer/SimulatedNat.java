@@ -2,9 +2,9 @@
 package warren.agent.peer;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,8 @@ enum SimulatedNat {
         return this == NONE || this == FULL_CONE;
     }
 
+    private record Flow(int outsidePort, @Nullable Endpoint remote) {}
+
     /// One such NAT, with an address of its own.
     final class Router {
         private static final int FIRST_PORT = 40_000;
@@ -39,14 +41,14 @@ enum SimulatedNat {
 
         private final IpAddress address;
         private final LongSupplier nanoTime;
-        private final Map<String, Integer> ports = new HashMap<>();
-        private final Set<String> contacted = new TreeSet<>();
+        private final Map<Object, Integer> ports = new HashMap<>();
+        private final Set<Flow> contacted = new HashSet<>();
 
         /// When each unsolicited flow last saw a datagram.
-        private final Map<String, Long> unasked = new HashMap<>();
+        private final Map<Flow, Long> unasked = new HashMap<>();
 
         /// The flows that have a port of their own, and when they were used last.
-        private final Map<String, Long> displaced = new HashMap<>();
+        private final Map<Flow, Long> displaced = new HashMap<>();
 
         private int nextPort = FIRST_PORT;
 
@@ -66,7 +68,7 @@ enum SimulatedNat {
             nextPort += 1000;
         }
 
-        private boolean isFresh(Map<String, Long> conversations, String which) {
+        private boolean isFresh(Map<Flow, Long> conversations, Flow which) {
             Long last = conversations.get(which);
             return last != null && nanoTime.getAsLong() - last < FORGET_NANOS;
         }
@@ -76,15 +78,15 @@ enum SimulatedNat {
             if (SimulatedNat.this == NONE) {
                 return Endpoint.of(address, 51820);
             }
-            String mapping = SimulatedNat.this == SYMMETRIC ? to.toString() : "";
+            Object mapping = SimulatedNat.this == SYMMETRIC ? to : "";
             int port = ports.computeIfAbsent(mapping, _ -> nextPort++);
-            String conversation = port + " " + to;
+            Flow conversation = new Flow(port, to);
             boolean isNew = !contacted.contains(conversation);
             if (isFresh(displaced, conversation) || (isNew && isFresh(unasked, conversation))) {
                 displaced.put(conversation, nanoTime.getAsLong());
                 port = ports.computeIfAbsent(conversation, _ -> nextPort++);
             }
-            contacted.add(port + " " + to);
+            contacted.add(new Flow(port, to));
             return Endpoint.of(address, port);
         }
 
@@ -93,9 +95,9 @@ enum SimulatedNat {
             return switch (SimulatedNat.this) {
                 case NONE -> true;
                 case FULL_CONE -> ports.containsValue(to.port());
-                case PORT_RESTRICTED, SYMMETRIC -> contacted.contains(to.port() + " " + from);
+                case PORT_RESTRICTED, SYMMETRIC -> contacted.contains(new Flow(to.port(), from));
                 case ACCEPTING -> {
-                    String conversation = to.port() + " " + from;
+                    Flow conversation = new Flow(to.port(), from);
                     boolean asked = contacted.contains(conversation);
                     if (!asked) {
                         unasked.put(conversation, nanoTime.getAsLong());

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import warren.agent.host.ProbeSocket;
 import warren.agent.map.LocalNat;
 import warren.agent.map.PathSnapshot;
@@ -22,52 +21,37 @@ import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
-import warren.net.PresharedKey;
-import warren.net.PublicKey;
 import warren.tunnel.relay.RelayOptions;
 import warren.websocket.Loopback;
 
-/// A node in which only path discovery is real. Its tunnel sends an occasional packet, and roams as
-/// WireGuard does. Nodes without NAT relay for others.
+/// A node in which only path discovery is real. Its tunnel has a [SimulatedLink] for each peer.
+/// Nodes without NAT relay for others.
 final class SimulatedPaths {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final PublicKey UNUSED_KEY = new PublicKey(new byte[32]);
-
     /// The size of a packet: a small ping.
     private static final int DATAGRAM = 128;
-
-    private static final class Link {
-        private @Nullable Endpoint at;
-
-        /// The previous endpoint, to which the userspace device does not roam back for a second.
-        private @Nullable Endpoint left;
-
-        private long leftNanos;
-
-        /// When the newest session began. The packets of older ones cannot be decrypted.
-        private long sessionNanos;
-
-        private long received;
-        private long sent;
-        private long heardNanos = -1;
-
-        /// When the peer last replied to a packet.
-        private long repliedNanos;
-    }
 
     private final SimulatedInternet internet;
     private final NodeId id;
     private final SimulatedNat nat;
     private final SimulatedNat.Router router;
     private final Endpoint own;
-    private final PathFinder finder;
-    private final Map<NodeId, Link> links = new HashMap<>();
+    private PathFinder finder;
+    private final Map<NodeId, SimulatedLink> links = new HashMap<>();
+
+    // When each peer's last packet arrived, and its last reply to this node's traffic.
+    private final Map<NodeId, Long> heardNanos = new HashMap<>();
+    private final Map<NodeId, Long> repliedNanos = new HashMap<>();
+
     private final Set<NodeId> partners = new HashSet<>();
 
     /// The members that this node forwards for, and their endpoints.
     private final Map<NodeId, Endpoint> forwarded = new HashMap<>();
+
+    /// The sessions whose handshake this node's relay has seen. It can forward no others.
+    private final Set<SimulatedLink.Session> sessions = new HashSet<>();
 
     /// When this node's relay runs; 0 until a member registers.
     private long relayNanos;
@@ -79,11 +63,14 @@ final class SimulatedPaths {
     private long echoBytes;
     private int packetSize = DATAGRAM;
     private long dueNanos;
+    private long observedNanos;
+    private long idleObservationNanos;
     private boolean gathering;
     private boolean entryPoint;
     private boolean listening;
     private boolean dropsEchoes;
     private boolean suspects = true;
+    private SimulatedGossip gossip;
 
     SimulatedPaths(SimulatedInternet internet, int number, SimulatedNat nat, IpAddress outside) {
         this.internet = internet;
@@ -93,17 +80,32 @@ final class SimulatedPaths {
         IpAddress inside = IpAddress.v4(10 << 24 | number << 8 | 2);
         this.own = Endpoint.of(nat == SimulatedNat.NONE ? outside : inside, 51820);
         this.reach = Topologies.member(id, List.of(own), List.of());
-        this.finder =
-                new PathFinder(
-                        this::ask,
-                        new NoEchoes() {
-                            @Override
-                            public long echo(NodeId peer, int size, boolean toAgent) {
-                                return sendEcho(peer, size);
-                            }
-                        },
-                        (entry, _) -> test(entry),
-                        internet.nowNanos());
+        this.finder = newFinder();
+    }
+
+    /// Loses all state but the records of the members.
+    void reboot() {
+        finder = newFinder();
+        links.values().forEach(SimulatedLink::close);
+        links.clear();
+        forwarded.clear();
+        sessions.clear();
+        relayNanos = 0;
+        known = List.of();
+        readRecords();
+    }
+
+    private PathFinder newFinder() {
+        return new PathFinder(
+                this::ask,
+                new NoEchoes() {
+                    @Override
+                    public long echo(NodeId peer, int size, boolean toAgent) {
+                        return sendEcho(peer, size);
+                    }
+                },
+                (entry, _) -> test(entry),
+                internet.nowNanos());
     }
 
     SimulatedNat nat() {
@@ -124,6 +126,7 @@ final class SimulatedPaths {
     void listen(boolean working) {
         entryPoint = true;
         listening = working;
+        announce();
     }
 
     /// The entry points that its WebSocket process connects to.
@@ -173,7 +176,7 @@ final class SimulatedPaths {
 
     /// Whether the other has replied to a packet within three seconds.
     boolean reaches(SimulatedPaths other) {
-        return internet.nowNanos() - link(other.id).repliedNanos < 3 * SECOND;
+        return internet.nowNanos() - repliedNanos.getOrDefault(other.id, 0L) < 3 * SECOND;
     }
 
     /// Keeps all members alive, as gossip does while a third node passes its pings on.
@@ -181,15 +184,22 @@ final class SimulatedPaths {
         suspects = false;
     }
 
-    /// Like gossip, suspects an entry point that has stopped replying.
+    /// Makes this node learn about the others only while packets pass.
+    void useGossip(SimulatedGossip next) {
+        gossip = next;
+    }
+
+    /// Without [#useGossip], records arrive at once, and only a silent entry point is suspected.
     private PeerEndpoints withState(PeerEndpoints it) {
+        if (gossip != null) {
+            return gossip.view(this, internet.node(it.id().low()));
+        }
         return !it.entryPoint()
                         || !suspects
                         || !partners.contains(it.id())
                         || reaches(internet.node(it.id().low()))
                 ? it
-                : new PeerEndpoints(
-                        it.id(), false, it.direct(), List.of(), null, it.relays(), true);
+                : SimulatedGossip.suspected(it);
     }
 
     void talkTo(SimulatedPaths other) {
@@ -202,17 +212,18 @@ final class SimulatedPaths {
 
     /// Whether something has come from the other within three seconds.
     boolean hears(SimulatedPaths other) {
-        long heardNanos = link(other.id).heardNanos;
-        return heardNanos >= 0 && internet.nowNanos() - heardNanos < 3 * SECOND;
+        return heardNanos(other) >= 0 && internet.nowNanos() - heardNanos(other) < 3 * SECOND;
     }
 
     /// When something has come from the other, in nanoseconds; negative if nothing ever has.
     long heardNanos(SimulatedPaths other) {
-        return link(other.id).heardNanos;
+        return heardNanos.getOrDefault(other.id, -1L);
     }
 
-    private Link link(NodeId peer) {
-        return links.computeIfAbsent(peer, _ -> new Link());
+    private SimulatedLink link(NodeId peer) {
+        return links.computeIfAbsent(
+                peer,
+                _ -> new SimulatedLink(internet, (to, message) -> transmit(peer, to, message)));
     }
 
     /// What a record says of this node.
@@ -229,49 +240,54 @@ final class SimulatedPaths {
         reach = reach.equals(now) ? reach : now;
     }
 
-    void start() {
-        // Nodes do not start all at the same moment.
-        internet.at(id.low() * 1_000_000, this::second);
+    void start(long atNanos) {
+        internet.at(atNanos, this::second);
     }
 
     /// What happens once a second: records arrive, the tunnel's device is read, and packets leave.
     private void second() {
         long nowNanos = internet.nowNanos();
-        List<PeerEndpoints> members = internet.others(this).stream().map(this::withState).toList();
-        if (!members.equals(known)) {
-            known = members;
-            finder.updateTopology(
-                    Topologies.of(id, own.address(), snapshot.relays(), members), nowNanos);
+        if (readRecords() || isObservationDue(nowNanos)) {
+            observe();
         }
-        observe();
         run();
         talk();
         internet.at(nowNanos + SECOND / 2, this::talk);
         internet.at(nowNanos + SECOND, this::second);
     }
 
+    /// Reads the counters every five seconds while the tunnel is not busy, as the agent does.
+    void readIdleCountersRarely() {
+        idleObservationNanos = 5 * SECOND;
+    }
+
+    private boolean isObservationDue(long nowNanos) {
+        return nowNanos - observedNanos >= idleObservationNanos
+                || finder.isAlerted(nowNanos)
+                || finder.peers().stream()
+                        .anyMatch(it -> it.session() == null || it.session().isBusy(nowNanos));
+    }
+
+    /// Returns whether a record or a member's state has changed.
+    private boolean readRecords() {
+        List<PeerEndpoints> members = internet.others(this).stream().map(this::withState).toList();
+        if (members.equals(known)) {
+            return false;
+        }
+        known = members;
+        finder.updateTopology(
+                Topologies.of(id, own.address(), snapshot.relays(), members), internet.nowNanos());
+        return true;
+    }
+
     private void observe() {
         long nowNanos = internet.nowNanos();
+        observedNanos = nowNanos;
         Map<NodeId, PeerState> states = new HashMap<>();
-        links.forEach(
-                (peer, link) -> {
-                    Instant handshake =
-                            link.heardNanos < 0 ? null : Instant.EPOCH.plusNanos(link.heardNanos);
-                    states.put(
-                            peer,
-                            new PeerState(
-                                    UNUSED_KEY,
-                                    PresharedKey.none(),
-                                    link.at,
-                                    handshake,
-                                    link.received,
-                                    link.sent,
-                                    0,
-                                    List.of()));
-                });
+        links.forEach((peer, link) -> states.put(peer, link.state()));
         for (Peer peer : finder.peers()) {
             if (peer.session() == null) { // which measures the traffic
-                peer.setSession(new ProbeSession(UNUSED_KEY, null, nowNanos));
+                peer.setSession(new ProbeSession(SimulatedLink.UNUSED_KEY, null, nowNanos));
             }
         }
         finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
@@ -284,7 +300,8 @@ final class SimulatedPaths {
     private void run() {
         long nowNanos = internet.nowNanos();
         long nextNanos = finder.run(nowNanos);
-        if (finder.snapshot().paths().values().stream().anyMatch(it -> it.switchTo() != null)) {
+        if (!finder.snapshot().equals(snapshot)
+                || snapshot.paths().values().stream().anyMatch(it -> it.switchTo() != null)) {
             observe(); // a pass reads the device before and after it writes
             finder.snapshot().paths().forEach(this::choose);
             observe();
@@ -303,18 +320,22 @@ final class SimulatedPaths {
         }
     }
 
+    /// Applies a path as `PeerPlan` does.
     private void choose(NodeId peer, PathSnapshot.Path path) {
-        Link link = link(peer);
+        PeerState state = link(peer).state();
         Endpoint at = path.switchTo();
-        if (at != null && !at.equals(link.at)) {
-
-            link.left = link.at;
-            link.leftNanos = internet.nowNanos();
-            link.at = at;
-            if (path.newSession()) {
-                link.sessionNanos = internet.nowNanos();
-                link.left = null;
-            }
+        if (at == null || at.equals(state.endpoint())) {
+            return;
+        }
+        boolean restart =
+                path.newSession()
+                        || (path.selected().isIndirect() && state.lastHandshake() != null);
+        if (restart) {
+            links.remove(peer).close();
+        }
+        link(peer).setEndpoint(at);
+        if (restart) {
+            link(peer).sendKeepalive();
         }
     }
 
@@ -332,6 +353,27 @@ final class SimulatedPaths {
         return snapshot.paths().get(other.id);
     }
 
+    /// Whether `warren peers` would show a path.
+    boolean isConnectedTo(SimulatedPaths other) {
+        return describe(other) != null
+                && finder.peer(other.id)
+                        .path()
+                        .activity()
+                        .contact()
+                        .isConnected(Instant.EPOCH.plusNanos(internet.nowNanos()));
+    }
+
+    /// The endpoint in use and what this node thinks of it, for the journal of a test.
+    List<Object> stateOfPath(SimulatedPaths other) {
+        Peer peer = finder.peer(other.id);
+        if (peer == null || peer.path().current() == null) {
+            return List.of();
+        }
+        PeerPath path = peer.path();
+        String state = path.isOnTrial() ? "trial" : path.works() ? "works" : "lost";
+        return List.of(path.kind(), path.current(), state, peer.health().health());
+    }
+
     /// Makes its firewall drop what the tunnel delivers to the host itself.
     void dropEchoes() {
         dropsEchoes = true;
@@ -340,13 +382,11 @@ final class SimulatedPaths {
     private long sendEcho(NodeId peer, int size) {
         long number = counter++;
         echoBytes += size;
-        link(peer).sent += size;
         tunnel(
                 peer,
                 size,
                 node -> {
                     if (!node.dropsEchoes) {
-                        node.link(id).sent += size;
                         node.tunnel(id, size, _ -> echoed(number));
                     }
                 });
@@ -450,7 +490,6 @@ final class SimulatedPaths {
     }
 
     private void sendData(NodeId peer, boolean answer) {
-        link(peer).sent += packetSize;
         tunnel(
                 peer,
                 packetSize,
@@ -458,74 +497,61 @@ final class SimulatedPaths {
                     if (answer) {
                         node.sendData(id, false);
                     } else {
-                        node.link(id).repliedNanos = internet.nowNanos();
+                        node.repliedNanos.put(id, internet.nowNanos());
                     }
                 });
     }
 
-    /// Sends something through the tunnel. The receiver learns its source.
-    private void tunnel(NodeId peer, int size, Consumer<SimulatedPaths> receive) {
-        Endpoint to = link(peer).at;
-        if (to == null) {
-            return;
-        }
-        long session = link(peer).sessionNanos;
+    /// Sends a packet through the tunnel.
+    ///
+    /// @param receive takes the peer when the packet arrives
+    void tunnel(NodeId peer, int size, Consumer<SimulatedPaths> receive) {
+        SimulatedPaths node = internet.node(peer.low());
+        link(peer)
+                .send(
+                        size,
+                        () -> {
+                            node.heardNanos.put(id, internet.nowNanos());
+                            receive.accept(node);
+                        });
+    }
+
+    private void transmit(NodeId peer, Endpoint to, SimulatedLink.Message message) {
         BiConsumer<SimulatedPaths, Endpoint> arrive =
                 (node, from) -> {
                     if (isRelay(to)) {
-                        node.forward(this, peer, from, session, size, receive);
-                    } else if (node.id.equals(peer) && node.hear(id, from, session, size)) {
-                        receive.accept(node);
+                        node.forward(id, peer, from, message);
+                    } else if (node.id.equals(peer)) {
+                        node.link(id).receive(from, message);
                     }
                 };
         if (Loopback.role(to) != null) {
             carry(false, to, arrive);
         } else {
             Endpoint from = router.out(to);
-            internet.sendTunnelPacket(from, to, size, node -> arrive.accept(node, from));
+            internet.sendTunnelPacket(from, to, message.size(), node -> arrive.accept(node, from));
         }
     }
 
-    private void forward(
-            SimulatedPaths sender,
-            NodeId to,
-            Endpoint from,
-            long session,
-            int size,
-            Consumer<SimulatedPaths> receive) {
+    private void forward(NodeId sender, NodeId to, Endpoint from, SimulatedLink.Message message) {
         Endpoint target = forwarded.get(to);
-        if (target == null || !from.equals(forwarded.get(sender.id))) {
+        if (target == null || !from.equals(forwarded.get(sender))) {
+            return;
+        }
+        if (message.type() == SimulatedLink.Type.INITIATION) {
+            sessions.add(message.session());
+        } else if (!sessions.contains(message.session())) {
             return;
         }
         BiConsumer<SimulatedPaths, Endpoint> arrive =
-                (node, relay) -> {
-                    if (node.hear(sender.id, relay, session, size)) {
-                        receive.accept(node);
-                    }
-                };
+                (node, relay) -> node.link(sender).receive(relay, message);
         if (Loopback.role(target) != null) {
             carry(true, target, arrive);
         } else {
             Endpoint relay = Endpoint.of(own.address(), RelayOptions.PORT);
-            internet.sendTunnelPacket(relay, target, size, node -> arrive.accept(node, relay));
+            internet.sendTunnelPacket(
+                    relay, target, message.size(), node -> arrive.accept(node, relay));
         }
-    }
-
-    /// Returns whether the packet is valid. A sender whose session is gone starts another after 15
-    /// s.
-    private boolean hear(NodeId peer, Endpoint from, long sessionNanos, int size) {
-        Link link = link(peer);
-        if (sessionNanos < link.sessionNanos
-                && internet.nowNanos() - link.sessionNanos < 15 * SECOND) {
-            return false;
-        }
-        link.sessionNanos = Math.max(link.sessionNanos, sessionNanos);
-        if (!from.equals(link.left) || internet.nowNanos() - link.leftNanos >= SECOND) {
-            link.at = from;
-        }
-        link.received += Math.max(size, DATAGRAM);
-        link.heardNanos = internet.nowNanos();
-        return true;
     }
 
     @Override

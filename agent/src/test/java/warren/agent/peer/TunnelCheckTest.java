@@ -51,7 +51,7 @@ class TunnelCheckTest {
     @CsvSource({
         "true, 0.3, 0, 1",
         "true, 0.9, 99, 100",
-        "false, 0.3, 0, 45",
+        "false, 0.3, 0, 35",
         "false, 0.7, 99.8, 100"
     })
     void tellsHeavyFromModerateLoss(boolean trial, double delivered, double min, double max) {

@@ -20,9 +20,9 @@ import warren.agent.map.SelectedPath;
 /// Two entry points, two nodes that lose UDP and three others find their paths on virtual time. The
 /// seed decides the order of their IDs, their NATs and when things happen.
 class WebSocketSimulationTest {
-    private static final long SEED = Long.getLong("warren.seed", 1);
+    private final long seed = Long.getLong("warren.seed", 1);
 
-    private final Random random = new Random(SEED * 0x9e3779b97f4a7c15L);
+    private final Random random = new Random(seed * 0x9e3779b97f4a7c15L);
     private final SimulatedInternet internet = new SimulatedInternet();
     private final List<SimulatedPaths> entries = new ArrayList<>();
     private final List<SimulatedPaths> blocked = new ArrayList<>();
@@ -80,7 +80,7 @@ class WebSocketSimulationTest {
                         () ->
                                 "seed %d: %s to %s by %s, back by %s"
                                         .formatted(
-                                                SEED,
+                                                seed,
                                                 node,
                                                 peer,
                                                 node.path(peer),
@@ -104,7 +104,7 @@ class WebSocketSimulationTest {
             assertEquals(
                     blocked.contains(node) ? 2 : 0,
                     node.connections().size(),
-                    "seed " + SEED + ": " + node);
+                    "seed " + seed + ": " + node);
         }
 
         internet.block((_, _) -> false);
@@ -117,7 +117,7 @@ class WebSocketSimulationTest {
                                 && peer.path(node) instanceof SelectedPath.Direct,
                         () ->
                                 "seed %d: %s to %s by %s"
-                                        .formatted(SEED, node, peer, node.path(peer)));
+                                        .formatted(seed, node, peer, node.path(peer)));
             }
             assertEquals(Set.of(), node.connections());
         }
