@@ -25,6 +25,11 @@ public record DeviceChecks(
     /// Leaves time to respond to the member that asks.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
+    /// A device must answer most of the small pings. With more loss, TCP transfers stall.
+    private static final int SMALL_PINGS = 20;
+
+    private static final int MOST = SMALL_PINGS / 2 + 1;
+
     /// Several, so that chance loss is not reported as a size limit.
     private static final int LARGE_PINGS = 3;
 
@@ -62,15 +67,21 @@ public record DeviceChecks(
     }
 
     private @Nullable Finding ping(Device device, String connected, boolean target) {
-        if (!host.isAnswering(device.address(), PING_TIMEOUT)) {
+        int replies = host.ping(device.address(), SMALL_PINGS, MOST, 0, PING_TIMEOUT);
+        if (replies == 0) {
             return target
                     ? ProblemCode.DEVICE_UNREACHABLE.of(
                             connected + ", but does not answer pings",
                             "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
                     : null;
         }
-        return host.answersPings(
-                        device.address(), LARGE_PINGS, NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
+        if (replies < MOST) {
+            return ProblemCode.DEVICE_UNREACHABLE.of(
+                    "%s, but answers only %d of %d pings"
+                            .formatted(connected, replies, SMALL_PINGS),
+                    "unless the device limits pings, look for packet loss between the device and its gateway");
+        }
+        return host.ping(device.address(), LARGE_PINGS, 1, NodeNetwork.DEVICE_MTU, PING_TIMEOUT) > 0
                 ? null
                 : ProblemCode.DEVICE_UNREACHABLE.of(
                         "%s and answers small pings, but none of %d bytes, so transfers hang"

@@ -114,14 +114,14 @@ public interface Host extends InstantSource {
 
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
     default boolean isAnswering(IpAddress address, Duration timeout) {
-        return answersPings(address, 1, 0, timeout);
+        return ping(address, 1, 1, 0, timeout) > 0;
     }
 
-    /// Whether an address answers any of several pings, which are sent at once. Blocks the calling
-    /// thread until then.
+    /// Sends `count` pings at once, and returns the number of replies. Blocks the calling thread
+    /// until `enough` replies have arrived, or until the timeout.
     ///
     /// @param size the length of the IP packet; 0 for the shortest possible
-    boolean answersPings(IpAddress address, int count, int size, Duration timeout);
+    int ping(IpAddress address, int count, int enough, int size, Duration timeout);
 
     /// Runs a test on a thread inside a container's network namespace; false if that is gone.
     boolean testInside(Path netns, BooleanSupplier test);

@@ -185,12 +185,12 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public boolean answersPings(IpAddress address, int count, int size, Duration timeout) {
+    public int ping(IpAddress address, int count, int enough, int size, Duration timeout) {
         try {
-            return RawPingSocket.answers(address, count, size, random().nextLong(), timeout);
+            return RawPingSocket.ping(address, count, enough, size, random().nextLong(), timeout);
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "ping failed to={0} reason={1}", address, e.getMessage());
-            return false;
+            return 0;
         }
     }
 

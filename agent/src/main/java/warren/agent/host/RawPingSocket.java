@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import warren.linux.EventFd;
 import warren.linux.Poll;
@@ -46,11 +46,11 @@ final class RawPingSocket implements PingSocket {
         }
     }
 
-    /// See [Host#answersPings]. Uses a socket of its own.
-    static boolean answers(IpAddress to, int count, int size, long number, Duration timeout)
+    /// See [Host#ping]. Uses a socket of its own.
+    static int ping(IpAddress to, int count, int enough, int size, long number, Duration timeout)
             throws ErrnoException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        AtomicBoolean answered = new AtomicBoolean();
+        AtomicInteger replies = new AtomicInteger();
         try (EchoSocket socket = EchoSocket.open(to.isV4());
                 Arena arena = Arena.ofConfined()) {
             for (int i = 0; i < count; i++) {
@@ -58,15 +58,15 @@ final class RawPingSocket implements PingSocket {
             }
             Poll poll = new Poll(arena, 1);
             int _ = poll.add(socket.fd(), Poll.READ);
-            while (!answered.get()) {
+            while (replies.get() < enough) {
                 long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (leftMillis <= 0) {
-                    return false;
+                    break;
                 }
                 int _ = poll.await((int) leftMillis);
-                socket.receive(reply -> answered.compareAndSet(false, reply == number));
+                socket.receive(reply -> replies.addAndGet(reply == number ? 1 : 0));
             }
-            return true;
+            return replies.get();
         }
     }
 

@@ -60,6 +60,7 @@ public final class MemoryHost implements Host {
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
+    private int pingLossPercent;
 
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
@@ -264,8 +265,14 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public boolean answersPings(IpAddress to, int count, int size, Duration timeout) {
-        return network.passes(size) && network.answers(this, to);
+    public int ping(IpAddress to, int count, int enough, int size, Duration timeout) {
+        boolean answers = network.passes(size) && network.answers(this, to);
+        return answers ? Math.min(enough, count - count * pingLossPercent / 100) : 0;
+    }
+
+    /// Loses this share of each burst of diagnostic pings, rounded down.
+    public void losePings(int percent) {
+        pingLossPercent = percent;
     }
 
     @Override

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.host;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -29,16 +28,18 @@ final class RawPingSocketTest {
                                 + " meta length gt 1280 drop; }; }'");
         IpAddress to = IpAddress.parse(address);
         try (NetworkNamespace network = NetworkNamespace.open(sender.network())) {
-            assertTrue(
+            assertEquals(
+                    3,
                     network.run(
                             () ->
-                                    RawPingSocket.answers(
-                                            to, 3, 1280, number, Duration.ofSeconds(60))));
-            assertFalse(
+                                    RawPingSocket.ping(
+                                            to, 5, 3, 1280, number, Duration.ofSeconds(60))));
+            assertEquals(
+                    0,
                     network.run(
                             () ->
-                                    RawPingSocket.answers(
-                                            to, 3, 1281, number, Duration.ofMillis(300))));
+                                    RawPingSocket.ping(
+                                            to, 5, 3, 1281, number, Duration.ofMillis(300))));
         }
     }
 }

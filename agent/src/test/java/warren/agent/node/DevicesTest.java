@@ -458,6 +458,23 @@ class DevicesTest {
     }
 
     @Test
+    void whyNamesHeavyLossOnThePathToADevice() throws IOException {
+        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        connectFrom("198.51.100.7");
+        var node = gateway.daemon().node();
+        gateway.host().losePings(20);
+        assertTrue(node.why(new WhyRequest(null, "laptop")).good());
+
+        gateway.host().losePings(70);
+
+        for (WhyRequest request :
+                List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
+            String verdict = node.why(request).verdict();
+            assertTrue(verdict.contains("answers only 6 of 20 pings"), verdict);
+        }
+    }
+
+    @Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
         api().add(new DeviceRequest("short", null, null, null, false, 60L));
         api().add(new DeviceRequest("long", null, null, null, false, 600L));
