@@ -42,6 +42,11 @@ final class EntryPoints {
 
     private static final int MAX_TEST_PAUSES = 6;
 
+    /// While tests fail, the pause grows only in large clusters, by one step for this many peers.
+    /// A node then notices soon that the entry point is back, and all nodes together cause about
+    /// ten tests a second.
+    private static final int PEERS_PER_TEST_PAUSE = 50;
+
     /// A starting agent passes a test a little before it answers probes.
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -70,6 +75,7 @@ final class EntryPoints {
         private int tests;
         private long testNanos;
         private boolean passed;
+        private boolean lastTestPassed;
         private long passedNanos;
         private boolean connected;
         private boolean neededAsRelay;
@@ -158,6 +164,7 @@ final class EntryPoints {
         Entry entry = entries.get(entryPoint);
         if (entry != null) {
             entry.passed = true;
+            entry.lastTestPassed = true;
             entry.passedNanos = nowNanos;
             entry.probeNanos = nowNanos;
             entry.unanswered = Math.min(entry.unanswered, SILENT + 1);
@@ -240,7 +247,12 @@ final class EntryPoints {
             entry.testNanos = nowNanos;
         } else if (entry.testNanos - nowNanos <= 0) {
             outbox.test(entry.peer.id(), entry.isSilent() && entry.passed && entry.connected);
-            entry.tests = Math.min(entry.tests + 1, MAX_TEST_PAUSES);
+            int limit =
+                    entry.lastTestPassed
+                            ? MAX_TEST_PAUSES
+                            : Math.clamp(peers.size() / PEERS_PER_TEST_PAUSE, 1, MAX_TEST_PAUSES);
+            entry.lastTestPassed = false;
+            entry.tests = Math.min(entry.tests + 1, limit);
             entry.testNanos = nowNanos + entry.tests * TEST_NANOS;
         }
     }
