@@ -45,11 +45,9 @@ final class MemberImport {
                 }
                 continue;
             }
-            boolean conflicting = contradictsLocalState(node);
-            contradicted += conflicting ? 1 : 0;
-            boolean recordOnly = (conflicting && !forward) || accusesSelf(node);
+            contradicted += (node.state() == MemberState.DEAD && isAliveHere(node)) ? 1 : 0;
             table.learn(
-                    recordOnly ? KnownNode.unheard(node.record()) : node,
+                    accusesLiveNode(node) ? KnownNode.unheard(node.record()) : node,
                     self.id,
                     forward,
                     nowNanos);
@@ -67,10 +65,15 @@ final class MemberImport {
         return running && known != null && hasFailed(known) ? known : null;
     }
 
-    /// A node refutes only accusations that arrive through the tunnel. If it can send but not
-    /// receive there, it would otherwise come back to life after every join exchange.
-    private boolean accusesSelf(KnownNode node) {
-        return node.record().id().equals(self.id) && node.state() != MemberState.ALIVE;
+    /// Accusations count only if they arrive through the tunnel. If the accuser can receive there
+    /// but not send, each join exchange would otherwise cause a refutation, and the accuser would
+    /// list a node that it cannot reach as alive again.
+    private boolean accusesLiveNode(KnownNode node) {
+        if (node.record().id().equals(self.id)) {
+            return node.state() != MemberState.ALIVE;
+        }
+        return isAliveHere(node)
+                && (node.state() == MemberState.SUSPECT || node.state() == MemberState.DEAD);
     }
 
     /// A suspect with incarnation 0 has merely not been heard yet.
@@ -79,11 +82,9 @@ final class MemberImport {
                 || (entry.state == MemberState.SUSPECT && entry.incarnation > 0);
     }
 
-    private boolean contradictsLocalState(KnownNode node) {
+    private boolean isAliveHere(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
-        return node.state() == MemberState.DEAD
-                && known != null
-                && known.state == MemberState.ALIVE;
+        return known != null && known.state == MemberState.ALIVE;
     }
 
     /// Adds the nodes from our own disk.

@@ -108,6 +108,14 @@ final class GossipTest {
     }
 
     @Test
+    void aJoinExchangeStartsNoSuspicionOfALiveNode() {
+        for (MemberState accusation : List.of(MemberState.SUSPECT, MemberState.DEAD)) {
+            gossip.learn(List.of(new KnownNode(peerRecord, accusation, 1)), 0);
+            assertEquals(MemberState.ALIVE, gossip.member(peer.id()).state());
+        }
+    }
+
+    @Test
     void reportedDeathOnlyStartsASuspicion() {
         learnThird(MemberState.ALIVE, 4);
         byte[] dead = state(third.id(), MemberState.DEAD, 1, 4);
