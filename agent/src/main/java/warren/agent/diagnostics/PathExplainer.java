@@ -53,6 +53,18 @@ record PathExplainer(
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
+    /// The problems that stop only traffic between nodes.
+    private static final Set<ProblemCode> BETWEEN_NODES =
+            Set.of(
+                    ProblemCode.EVICTED,
+                    ProblemCode.FIREWALL_DROPS_GOSSIP,
+                    ProblemCode.FIREWALL_DROPS_TUNNEL,
+                    ProblemCode.GOSSIP_NOT_LISTENING,
+                    ProblemCode.NO_ENDPOINT,
+                    ProblemCode.NO_ENTRY_POINT,
+                    ProblemCode.NO_UNDERLAY_ROUTE,
+                    ProblemCode.SECRET_OUTDATED);
+
     /// @param source a container of this node; null for the node itself
     /// @param to a node, a container or an address
     Explanation explain(@Nullable IpAddress source, String to) throws IOException {
@@ -139,7 +151,7 @@ record PathExplainer(
         }
         Assessment assessment = health.assessWith(null);
         List<Finding> local = assessment.findings();
-        PathSide side = localChecks.check(null, source, target, local);
+        PathSide side = localChecks.check(null, source, target, onLocalPath(local, source, target));
         List<Step> steps = new ArrayList<>(side.steps());
         if (!assessment.tolerated().isEmpty()) {
             // Drops at the tunnel's port are not on this path, but they contradict the step.
@@ -155,6 +167,21 @@ record PathExplainer(
                 good ? fine : side.findings().getFirst().on(here).line(),
                 steps,
                 Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
+    }
+
+    /// Omits the problems that cannot affect traffic to a container on this node. A device's
+    /// traffic does cross the underlay.
+    private List<Finding> onLocalPath(
+            List<Finding> findings, @Nullable IpAddress source, @Nullable IpAddress target) {
+        boolean staysOnHost =
+                target != null
+                        && map.get().device(target) == null
+                        && (source == null || map.get().device(source) == null);
+        return staysOnHost
+                ? findings.stream()
+                        .filter(it -> BETWEEN_NODES.stream().noneMatch(code -> code.matches(it)))
+                        .toList()
+                : findings;
     }
 
     /// Docker's containers on an isolated network have no route to their node's address.

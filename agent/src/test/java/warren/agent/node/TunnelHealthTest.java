@@ -82,6 +82,16 @@ class TunnelHealthTest {
     }
 
     @Test
+    void whyDoesNotBlameTheUnderlayForAPathWithinTheNode() throws IOException {
+        a.attach();
+        a.configure("transport = websocket");
+        pass(30);
+        assertTrue(problems().contains("no-entry-point"), problems()::toString);
+        var local = a.daemon().node().why(new WhyRequest(null, a.container().toString()));
+        assertTrue(local.good(), local::toString);
+    }
+
+    @Test
     void aJoinOverTcpRevivesNoPeer() throws IOException {
         agents.network().filterTunnels(0);
         pass(30);
