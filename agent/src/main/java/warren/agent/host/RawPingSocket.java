@@ -46,12 +46,21 @@ final class RawPingSocket implements PingSocket {
         }
     }
 
-    /// See [Host#ping]. Uses a socket of its own.
+    /// See [Host#ping]. Uses a socket of its own. Without `CAP_NET_RAW`, it falls back on the JDK,
+    /// which tries a TCP connection. That shows no loss or size limit, but blames no healthy
+    /// target.
     static int ping(IpAddress to, int count, int enough, int size, long number, Duration timeout)
-            throws ErrnoException {
+            throws IOException {
+        EchoSocket socket;
+        try {
+            socket = EchoSocket.open(to.isV4());
+        } catch (ErrnoException e) {
+            LOG.log(Level.WARNING, "testing by TCP instead of ping reason={0}", e.getMessage());
+            return to.toInetAddress().isReachable((int) timeout.toMillis()) ? enough : 0;
+        }
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         AtomicInteger replies = new AtomicInteger();
-        try (EchoSocket socket = EchoSocket.open(to.isV4());
+        try (socket;
                 Arena arena = Arena.ofConfined()) {
             for (int i = 0; i < count; i++) {
                 socket.send(to, size, number);
