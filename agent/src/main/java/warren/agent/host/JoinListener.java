@@ -208,6 +208,7 @@ final class JoinListener implements Closeable {
         void run() throws IOException {
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
+            boolean began = false;
             while (!finished) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (millis <= 0) {
@@ -215,6 +216,10 @@ final class JoinListener implements Closeable {
                 }
                 socket.setSoTimeout((int) millis);
                 int read = in.read(chunk);
+                if (read < 0 && !began) {
+                    return; // a test of the port, as by a peer's `doctor`, is no failed join
+                }
+                began = true;
                 List<JoinStep> steps =
                         read < 0
                                 ? responder.onEnd()
