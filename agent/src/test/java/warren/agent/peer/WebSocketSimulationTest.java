@@ -154,7 +154,9 @@ class WebSocketSimulationTest {
         passAbout(100);
         failed.listen(true);
         blockUdp(true, List.of());
-        pass(15);
+        // If both ends switch paths at once, an end can be left with a session that its peer has
+        // just discarded. WireGuard replaces that session after 15 s.
+        pass(20);
         assertConnected(List.of());
     }
 
