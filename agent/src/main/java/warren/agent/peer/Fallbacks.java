@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 
@@ -19,8 +20,8 @@ final class Fallbacks {
     /// Without an agent, only the peer's tunnel replies, within 10 s (whitepaper section 6.5).
     private static final long AGENTLESS_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    /// Enough for the two relays of each end.
-    private static final int MAX_HANDSHAKES = 4;
+    /// Enough for the relays of both ends.
+    private static final int MAX_HANDSHAKES = 2 * NodeContent.MAX_RELAYS;
 
     private final FailedEndpoints failed;
 
@@ -94,7 +95,8 @@ final class Fallbacks {
     }
 
     /// Whether the turn that starts now may repeat an unanswered handshake. The number is limited,
-    /// or the handshakes with an unreachable member would never end.
+    /// or the handshakes with an unreachable member would never end. Handshakes because of a
+    /// filter need no such limit, since [FailedEndpoints] forgets old failures.
     boolean takeHandshake() {
         boolean allowed = alive && handshakes < MAX_HANDSHAKES;
         handshakes += allowed ? 1 : 0;

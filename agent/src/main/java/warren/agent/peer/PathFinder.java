@@ -365,14 +365,16 @@ final class PathFinder {
     /// Selects relays, tells each peer which it may use, and updates the snapshot.
     private void recompute(NodeId self, long nowNanos) {
         selector.select(self, nowNanos);
+        boolean anyMoved = false;
         for (Peer peer : peers.values()) {
             peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
             Endpoint moved = selector.movedRelay(peer);
             if (moved != null && peer.endpoints().alive()) {
                 peer.path().fallBackTo(moved, nowNanos);
+                anyMoved = true;
             }
         }
-        changed = renew(nowNanos);
+        changed = anyMoved && renew(nowNanos);
         snapshot = describe(nowNanos);
     }
 

@@ -262,7 +262,7 @@ final class Peer {
         if (!path.works() && summary.works()) {
             answering.clear();
         }
-        boolean indirect = at != null && !kind(at).isDirectUdp();
+        boolean indirect = path.isIndirect(at);
         narrowRelay &= indirect || path.isUnproven() || health.health().isFailure();
         Summary before = summary;
         summary =

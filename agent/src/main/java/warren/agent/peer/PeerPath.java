@@ -28,7 +28,7 @@ import warren.websocket.Loopback;
 ///
 /// An endpoint that WireGuard learns by roaming counts as in use, and is kept while it works or
 /// carries no traffic. Probe replies only find candidates. An endpoint that fails its
-/// [TunnelCheck] is left, and an upgrade is a *trial* that is undone unless the check passes.
+/// [TunnelCheck] is left, and an upgrade is a [Trial].
 final class PeerPath {
     /// In order of preference.
     enum Kind {
@@ -127,12 +127,7 @@ final class PeerPath {
     /// Whether the endpoint in use has failed its check. It stays lost, whatever else arrives.
     private boolean broken;
 
-    /// The endpoint to return to if the current one fails its trial; null outside a trial.
-    private @Nullable Endpoint beforeTrial;
-
-    /// Whether the trial's check has passed. That counts only if the next observation still shows
-    /// the endpoint: WireGuard may have roamed back, so that the check tested the previous path.
-    private boolean trialPassed;
+    private @Nullable Trial trial;
 
     /// @param upgrades whether this end switches to better endpoints. If both did, they would
     ///     interfere
@@ -179,18 +174,18 @@ final class PeerPath {
             pending = null;
         }
         if (pending == null && !Objects.equals(endpoint, current)) {
-            if (current != null && isOnTrial() && Objects.equals(endpoint, beforeTrial)) {
+            if (current != null && trial != null && trial.previous().equals(endpoint)) {
                 // The peer has not followed, so it has received nothing by the new path.
                 failed.failed(current, TunnelHealth.SILENT, true, nowNanos);
             }
             Endpoint working = isPeersTrial(endpoint) ? current : null;
             use(endpoint, nowNanos);
-            beforeTrial = working;
+            startTrial(working);
             if (isRelayed()) {
                 attempt.stop(); // its probes would reach the peer's NAT before the hole is punched
             }
         }
-        if (trialPassed) {
+        if (trial != null && trial.observed()) {
             accept(nowNanos);
         }
         if (activity.observe(state, endpoint, now, nowNanos)) {
@@ -213,6 +208,12 @@ final class PeerPath {
                 && !isUnproven();
     }
 
+    /// @param working the endpoint that was just left; null if it did not work, which needs no
+    /// trial
+    private void startTrial(@Nullable Endpoint working) {
+        trial = working == null ? null : new Trial(working, !failed.isEmpty());
+    }
+
     /// Notes that this node's addresses have changed, so that better endpoints may be reachable.
     void moved(long nowNanos) {
         schedule.reset(nowNanos);
@@ -222,8 +223,7 @@ final class PeerPath {
         Kind before = kind();
         current = endpoint;
         broken = false;
-        beforeTrial = null;
-        trialPassed = false;
+        trial = null;
         activity.restart(nowNanos);
         if (endpoint != null && !isRelayed()) {
             fallbacks.usedDirect(endpoint);
@@ -248,19 +248,18 @@ final class PeerPath {
 
     /// Notes that packets of a useful size pass at the endpoint in use.
     void checkPassed(long nowNanos) {
-        if (isOnTrial()) {
-            trialPassed = true;
+        if (trial != null) {
+            trial.checkPassed();
         } else {
             accept(nowNanos);
         }
     }
 
     private void accept(long nowNanos) {
-        trialPassed = false;
         failed.passed(Objects.requireNonNull(current));
         fallbacks.passed(current);
         broken = false;
-        beforeTrial = null;
+        trial = null;
         heard(nowNanos);
     }
 
@@ -269,10 +268,9 @@ final class PeerPath {
     /// @param peerWorked whether the peer's previous check passed. If not, a failed trial says more
     ///     about the peer than about the endpoint
     void checkFailed(TunnelHealth reason, boolean peerWorked, long nowNanos) {
-        Endpoint previous = beforeTrial;
-        if (current != null && previous != null) {
+        if (current != null && trial != null) {
             failed.failed(current, reason, peerWorked, nowNanos);
-            fallBackTo(previous, nowNanos);
+            fallBackTo(trial.previous(), nowNanos);
         } else if (current != null && reason.blamesPath() && kind() != Kind.WEBSOCKET) {
             failed.failed(current, reason, false, nowNanos);
             lostNanos = lost ? lostNanos : nowNanos;
@@ -397,14 +395,13 @@ final class PeerPath {
     void fallBackTo(Endpoint endpoint, long nowNanos) {
         if (!endpoint.equals(current)) {
             attempt.stop();
-            choose(endpoint, nowNanos);
+            choose(endpoint, activity.isHandshakeOverdue(nowNanos), nowNanos);
         }
     }
 
-    private void choose(Endpoint endpoint, long nowNanos) {
-        boolean overdue = activity.isHandshakeOverdue(nowNanos);
+    private void choose(Endpoint endpoint, boolean repeatHandshake, long nowNanos) {
         switchTo(endpoint, direct, nowNanos);
-        repeatsHandshake = overdue;
+        repeatsHandshake = repeatHandshake;
         lost = false;
     }
 
@@ -492,8 +489,8 @@ final class PeerPath {
             if (working == null) {
                 failed.retriedUrgently(best, nowNanos);
             }
-            choose(best, nowNanos);
-            beforeTrial = working;
+            choose(best, activity.isHandshakeOverdue(nowNanos), nowNanos);
+            startTrial(working);
             return;
         }
         List<Endpoint> relays = fallbacks.relays();
@@ -546,8 +543,10 @@ final class PeerPath {
                         : fallbacks.afterSilence(current, activity.silentNanos(nowNanos));
         if (next != null) {
             failed.retriedUrgently(next, nowNanos);
-            choose(next, nowNanos);
-            repeatsHandshake = repeatsHandshake && fallbacks.takeHandshake();
+            choose(
+                    next,
+                    activity.isHandshakeOverdue(nowNanos) && fallbacks.takeHandshake(),
+                    nowNanos);
         }
     }
 
@@ -581,20 +580,21 @@ final class PeerPath {
     }
 
     boolean isOnTrial() {
-        return beforeTrial != null;
+        return trial != null;
     }
 
-    /// Whether the next [#observe] ends the trial.
+    /// Whether the next [#observe] may end the trial.
     boolean awaitsObservation() {
-        return trialPassed;
+        return trial != null && trial.awaitsObservation();
     }
 
     /// Whether a trial would return to a relay or to WebSocket if it failed.
     boolean mayReturnToIndirect() {
-        return isIndirect(beforeTrial);
+        return trial != null && isIndirect(trial.previous());
     }
 
-    private boolean isIndirect(@Nullable Endpoint endpoint) {
+    /// Whether an endpoint is a relay or a WebSocket connection.
+    boolean isIndirect(@Nullable Endpoint endpoint) {
         return endpoint != null && !kinds.apply(endpoint).isDirectUdp();
     }
 

@@ -31,6 +31,9 @@ final class TunnelChecker {
     /// How long an alert, sent or received, keeps [#isAlerted] true.
     private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /// The same for a trial that has passed, and waits for the next observation of the tunnel.
+    private static final long OBSERVATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
 
     private final PathRequests requests;
@@ -184,7 +187,8 @@ final class TunnelChecker {
         if (passed) {
             health.passed(nowNanos);
             if (request.peer.path().awaitsObservation()) {
-                alertedUntilNanos = nowNanos + ALERT_NANOS;
+                alertedUntilNanos =
+                        Deadlines.later(alertedUntilNanos, nowNanos + OBSERVATION_NANOS);
             }
         } else if (request.round.isLate()) {
             onTrouble.run();

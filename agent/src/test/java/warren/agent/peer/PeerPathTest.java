@@ -139,8 +139,12 @@ class PeerPathTest {
     }
 
     @Test
-    void aTrialSucceedsOnceTheTunnelIsSeenAtTheEndpoint() {
+    void aTrialAfterAFailureMustPassTwiceWithTheTunnelAtTheEndpoint() {
         passATrial();
+        observe(FAR, ++received, sent);
+        assertTrue(path.isOnTrial());
+        assertFalse(path.awaitsObservation());
+        path.checkPassed(nowNanos);
         observe(FAR, ++received, sent);
         assertFalse(path.isUnproven());
     }

@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -9,10 +10,12 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.websocket.Loopback;
 
 class RelaySelectorTest {
     private static final NodeId SELF = new NodeId(0, 9);
@@ -40,14 +43,47 @@ class RelaySelectorTest {
                         new PeerEndpoints(entry, true, List.of(), List.of(), null, List.of(), true),
                         Topologies.member(own, List.of(), List.of()),
                         Topologies.member(PEER, List.of(), List.of(entry)));
-        Topology topology = Topologies.of(SELF, IpAddress.v4(9), List.of(own), members);
         RelayEndpoints endpoints = new RelayEndpoints();
-        NavigableMap<NodeId, Peer> peers = new TreeMap<>();
-        members.forEach(it -> peers.put(it.id(), new Peer(topology, it, endpoints, 0)));
+        NavigableMap<NodeId, Peer> peers = peers(members, endpoints);
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
         selector.adopt(List.of(own));
         selector.select(SELF, 0);
 
         assertEquals(List.of(at.get(entry), at.get(own)), selector.relaysTo(SELF, peers.get(PEER)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aRelayedPathFollowsTheRegistrationBetweenUdpAndWebSocket(
+            boolean usesUdp, boolean registeredByUdp) {
+        NodeId entry = new NodeId(0, 1);
+        RelayEndpoints endpoints = new RelayEndpoints();
+        Endpoint udp = endpoints.add(entry, Endpoint.of(IpAddress.v4(1), 51820));
+        Endpoint webSocket = endpoints.add(entry, Loopback.Role.TUNNEL.endpoint(entry.low()));
+        Endpoint registered = registeredByUdp ? udp : webSocket;
+        Relays relays = new Relays();
+        relays.want(Set.of(entry), Map.of(entry, registered), 0);
+        relays.answered(entry, 0);
+        NavigableMap<NodeId, Peer> peers =
+                peers(
+                        List.of(
+                                Topologies.member(entry, List.of(), List.of()),
+                                Topologies.member(PEER, List.of(), List.of(entry))),
+                        endpoints);
+        Peer peer = peers.get(PEER);
+        peer.path().fallBackTo(usesUdp ? udp : webSocket, 0);
+        assertTrue(peer.renew(0));
+        RelaySelector selector = new RelaySelector(relays, endpoints, peers);
+        selector.select(SELF, 0);
+
+        assertEquals(usesUdp == registeredByUdp ? null : registered, selector.movedRelay(peer));
+    }
+
+    private static NavigableMap<NodeId, Peer> peers(
+            List<PeerEndpoints> members, RelayEndpoints endpoints) {
+        Topology topology = Topologies.of(SELF, IpAddress.v4(9), List.of(), members);
+        NavigableMap<NodeId, Peer> peers = new TreeMap<>();
+        members.forEach(it -> peers.put(it.id(), new Peer(topology, it, endpoints, 0)));
+        return peers;
     }
 }

@@ -3,6 +3,7 @@ package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
@@ -26,6 +27,17 @@ class TunnelCheckTest {
         }
         assertEquals(expected, check.failure());
         assertTrue(rounds * TunnelCheck.ROUND_NANOS > TimeUnit.SECONDS.toNanos(5));
+    }
+
+    @Test
+    void aCheckThatLuckyRepliesKeepRunningBecomesOverdue() {
+        TunnelCheck check = new TunnelCheck(false, false, true);
+        for (int i = 0; i < 16; i++) {
+            assertFalse(check.isOverdue());
+            assertFalse(check.answered(check.next(), i < 8 ? Reply.PROBE : Reply.SMALL));
+        }
+        assertNull(check.failure());
+        assertTrue(check.isOverdue());
     }
 
     /// Runs checks of a path that delivers this share of the requests, and returns the percentage
