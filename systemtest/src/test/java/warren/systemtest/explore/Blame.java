@@ -53,6 +53,8 @@ record Blame(World world) {
                     case "no-relay" -> !node.isPublic();
                     case "udp-blocked" ->
                             !node.usesUdp() || peer.filter(it -> !it.usesUdp()).isPresent();
+                    // An older agent answers probes although its tunnel has no port.
+                    case "tunnel-filtered" -> peer.filter(this::isOlderWithoutPort).isPresent();
                     case "websocket-unreachable" ->
                             world.nodes().stream()
                                     .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
@@ -63,9 +65,21 @@ record Blame(World world) {
                 };
     }
 
+    private boolean isOlderWithoutPort(Node node) {
+        return world.isOlder(node.name())
+                && world.faults().stream()
+                        .anyMatch(
+                                it ->
+                                        it.node().equals(node.name())
+                                                && it.injects(FaultKind.TAKE_TUNNEL_PORT));
+    }
+
     /// Whether a finding is true although no fault is active.
     boolean holdsWithoutFault(String host, Finding finding) {
         return recallsFreeze(host, finding)
+                || (finding.code().equals("websocket-failed")
+                        && world.node(host).isEntryPoint()
+                        && world.node(host).setting("relay").equals("off"))
                 || (finding.code().equals("rule-incomplete")
                         && listsClientOn(host, it -> !it.release().hasExtensions()));
     }
