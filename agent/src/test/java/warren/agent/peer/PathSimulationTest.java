@@ -25,10 +25,10 @@ class PathSimulationTest {
     private static final int PARTNERS = 3;
 
     /// What a node may send once per peer, in bytes: a few probes and replies.
-    private static final int MOST_AT_FIRST = 600;
+    private static final int MOST_AT_FIRST = 700;
 
     /// What it may send afterwards, in bytes a second.
-    private static final int MOST = 200;
+    private static final int MOST = 120;
 
     private static final List<SimulatedNat> NATS =
             List.of(SimulatedNat.FULL_CONE, SimulatedNat.PORT_RESTRICTED, SimulatedNat.SYMMETRIC);
@@ -54,9 +54,10 @@ class PathSimulationTest {
             }
             partners.put(node, others);
         }
-        internet.pass(TimeUnit.SECONDS.toNanos(10));
-        long first = internet.probeBytes() / NODES / (NODES - 1);
-        internet.pass(TimeUnit.SECONDS.toNanos(50));
+        // An idle pair makes its last attempt at hole punching after 45 s.
+        internet.pass(TimeUnit.MINUTES.toNanos(1));
+        long firstMinute = internet.probeBytes() / NODES;
+
         int relayed = 0;
         for (SimulatedPaths node : nodes) {
             for (SimulatedPaths other : Objects.requireNonNull(partners.get(node))) {
@@ -67,7 +68,9 @@ class PathSimulationTest {
                 relayed += direct ? 0 : 1;
             }
         }
-        long then = internet.probeBytes() / NODES / 50 - first * (NODES - 1) / 50;
+        internet.pass(TimeUnit.SECONDS.toNanos(50));
+        long then = (internet.probeBytes() / NODES - firstMinute) / 50;
+        long first = (firstMinute - 60 * then) / (NODES - 1);
         String cost =
                 "%d nodes, %d pairs relayed: %d bytes of probes for each other node, then %d a second"
                         .formatted(NODES, relayed, first, then);
