@@ -27,6 +27,7 @@ public final class MemoryFilter implements PacketFilter {
 
     private Set<NftFeature> missing = Set.of();
     private boolean open;
+    private boolean openingRefused;
     private Runnable onLoad = () -> {};
     private List<String> chains = List.of();
 
@@ -114,8 +115,16 @@ public final class MemoryFilter implements PacketFilter {
         return certain;
     }
 
+    /// Makes the host's firewall reject Warren's rules from now on, or accept them again.
+    public void refuseOpening(boolean refused) {
+        openingRefused = refused;
+    }
+
     @Override
-    public void open(List<String> wanted) {
+    public void open(List<String> wanted) throws IOException {
+        if (openingRefused) {
+            throw new IOException("iptables failed");
+        }
         open = true;
     }
 

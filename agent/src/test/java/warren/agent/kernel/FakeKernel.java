@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.kernel;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +35,7 @@ public final class FakeKernel implements Kernel {
     private final List<VxlanPeer> peers = new ArrayList<>();
     private final Map<String, Integer> settings = new HashMap<>();
     private int changes;
+    private Set<Class<?>> refused = Set.of();
     private int snapshots;
     private int lastIndex;
     private final Set<Integer> isolated = new HashSet<>();
@@ -175,8 +178,16 @@ public final class FakeKernel implements Kernel {
         return settings.get(key(setting, link));
     }
 
+    /// Makes all changes of these types fail from now on.
+    public void refuse(Set<Class<?>> types) {
+        refused = types;
+    }
+
     @Override
     public void apply(Change change) {
+        if (refused.contains(change.getClass())) {
+            throw new UncheckedIOException(new IOException("the kernel refuses " + change));
+        }
         changes++;
         switch (change) {
             case Change.AddLink(var link) -> {

@@ -77,6 +77,7 @@ public final class FakeTunnel implements Tunnel {
     private boolean running;
     private boolean broken;
     private int changes;
+    private Runnable onChange = () -> {};
     private @Nullable FakeTunnel devices;
 
     public FakeTunnel() {
@@ -108,6 +109,10 @@ public final class FakeTunnel implements Tunnel {
         refusal =
                 new ProblemException(
                         ProblemCode.TUNNEL_PORT_IN_USE.of("perl uses UDP 51820", "stop it"), null);
+    }
+
+    public void onChange(Runnable action) {
+        onChange = action;
     }
 
     public int changes() {
@@ -203,6 +208,7 @@ public final class FakeTunnel implements Tunnel {
         }
         change.peers().forEach(this::apply);
         found.clear();
+        onChange.run();
     }
 
     private void apply(PeerConfig change) {
