@@ -34,18 +34,19 @@ import warren.net.IpPrefix;
 /// A node's part of the overlay network: the blocks and single addresses it claims, and the
 /// addresses it gives to containers. Confined to the agent's reconcile loop.
 ///
-/// It changes nothing outside itself. After any call that may have changed the claims, the owner
+/// The plan has no side effects. After any call that may have changed the claims, the caller
 /// compares [#claims()] with the node's published record, publishes a newer one if they differ, and
 /// saves [#toBytes()].
 ///
 /// [AddressOwners] decides between overlapping claims, as it does for routing. A single address
-/// inside another node's block is no conflict: the block's owner skips it. Only if the owner has
-/// assigned that same address to a container does it claim it as a single address too, with the
-/// block's age; then the two single claims are compared.
+/// inside another node's block is no conflict: the block's owner skips that address. If the owner
+/// has already assigned the address to a container, it makes a single-address claim too, with the
+/// block's Lamport counter. Then the two single claims are compared.
 ///
 /// A claim to a single address starts as tentative and installs no route. If another node already
-/// uses the address, or claimed it earlier, its record shows that before the claim is established.
-/// So requesting an address in use diverts none of its packets.
+/// uses the address, or claimed it earlier, that node's record reveals the conflict before our
+/// claim is established. So a request for an address in use never diverts packets from the
+/// container that has the address.
 public final class AddressPlan {
     /// How long a new claim spreads before the node relies on it: rumours reach a thousand nodes in
     /// about that time.
@@ -61,7 +62,8 @@ public final class AddressPlan {
     public sealed interface Allocation {
         record Given(IpAddress address) implements Allocation {}
 
-        /// The claim is too young to rely on: publish it and call again at that time.
+        /// The claim has not had time to spread yet. Publish the claim, and repeat the request
+        /// at `untilNanos`.
         record Wait(long untilNanos) implements Allocation {}
 
         /// @param message one sentence for the user
@@ -152,8 +154,8 @@ public final class AddressPlan {
         return plan;
     }
 
-    /// Takes over the claims of this node's last record, after the saved plan was lost. They keep
-    /// their age.
+    /// Takes over the claims of this node's last record, after the saved plan was lost. The claims
+    /// keep their Lamport counters, and so their priority.
     public void restoreClaims(List<Claim> published) {
         for (Claim claim : published) {
             if (!claim.asked() && network.admits(claim)) {
@@ -163,8 +165,8 @@ public final class AddressPlan {
         }
     }
 
-    /// Records an address that a container already has, and takes it from any other name. The next
-    /// [#resolve] claims it or reports a conflict.
+    /// Records an address that container `name` already has, and removes any other container's
+    /// allocation of that address. The next [#resolve] claims the address or reports a conflict.
     ///
     /// @return whether the plan changed
     public boolean adopt(String name, IpAddress address) {
@@ -194,7 +196,7 @@ public final class AddressPlan {
 
     /// Gives an address to container `name`. A container that has one keeps it.
     ///
-    /// @param wanted the requested address; null for any of the common network
+    /// @param wanted the requested address; null for any address of the common network
     /// @param others all other nodes
     public Allocation allocate(
             String name, @Nullable IpAddress wanted, Collection<Member> others, long nowNanos) {
@@ -233,9 +235,9 @@ public final class AddressPlan {
 
     /// Chooses a free address in this node's usable blocks, without allocating it.
     ///
-    /// @param preferred tried first, in order
-    /// @param spared not chosen unless preferred
-    /// @return null if there is none
+    /// @param preferred addresses to try first, in order
+    /// @param spared addresses to skip, unless they are also in `preferred`
+    /// @return null if no address is free
     public @Nullable IpAddress suggest(
             ContainerNetwork within,
             List<IpAddress> preferred,
@@ -310,8 +312,8 @@ public final class AddressPlan {
     }
 
     /// Compares our claims with those of the other nodes. Gives up claims that others win, and
-    /// keeps addresses in use as single claims. Returns the addresses that are in use on both
-    /// sides.
+    /// keeps addresses in use as single claims. Returns the addresses that are in use here but that
+    /// another node has won.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
         observe(claimed);
@@ -341,8 +343,9 @@ public final class AddressPlan {
         return AddressOwners.of(network, self, allClaims(), others.members());
     }
 
-    /// Addresses in use that do not fit into the record, for example after the loss of several full
-    /// blocks. Others cannot reach them until some are released.
+    /// Addresses in use that do not fit into the record, for example after the loss of several
+    /// full blocks. Other nodes cannot reach these addresses until released claims make room in
+    /// the record.
     public List<IpAddress> unpublished() {
         List<Claim> published = claims();
         if (published.size() == claims.size()) {
@@ -486,7 +489,7 @@ public final class AddressPlan {
         return null;
     }
 
-    /// Claims one more block. Returns null, or the reason it cannot.
+    /// Claims one more block. Returns null on success, or else the reason for the refusal.
     private Allocation.@Nullable Refused claimBlock(
             ContainerNetwork within, PeerClaims others, long nowNanos) {
         IpPrefix block = unclaimed(within, others);
@@ -527,8 +530,8 @@ public final class AddressPlan {
         return lamport;
     }
 
-    /// Why the record has no room for a claim like `prefix`; null if it has. The first claim is
-    /// never refused, because the node itself needs an address.
+    /// Why the record has no room for a claim like `prefix`; null if there is room. The first claim
+    /// is never refused, because the node itself needs an address.
     private Allocation.@Nullable Refused recordFull(IpPrefix prefix, PeerClaims others) {
         if (claims.size() >= NodeContent.MAX_CLAIMS) {
             return tooMany();
@@ -582,8 +585,9 @@ public final class AddressPlan {
         return null;
     }
 
-    /// Gives up the claims that other nodes win. An address in use first gets a single claim with
-    /// its block's age, if the block is lost or another node claims that address.
+    /// Gives up the claims that other nodes win. Before that, an address in use gets a
+    /// single-address claim if its block is lost or another node claims the address. The new claim
+    /// inherits the block's Lamport counter, and so its priority.
     private void dropLost(PeerClaims others) {
         Set<IpAddress> contested = others.singles();
         AddressOwners before = owners(others);
@@ -622,9 +626,10 @@ public final class AddressPlan {
                                         && entry.getValue().isUsable(nowNanos - UNUSED_NANOS));
     }
 
-    /// Releases a block that has long been empty. In the common network only if another has room
-    /// for the next container, so never the last one. No container has an address in it, so it does
-    /// not matter who claims it next, or has already.
+    /// Releases the blocks that have been empty for [#EMPTY_NANOS]. A block of the common network
+    /// is released only if another of our blocks has room for the next container, so the last block
+    /// always stays. No container uses an empty block, so it does not matter which node claims the
+    /// block next, or has already claimed it.
     private void releaseEmpty(long nowNanos) {
         for (IpPrefix block : List.copyOf(claims.keySet())) {
             if (block.isSingle() || allocations.values().stream().anyMatch(block::contains)) {
@@ -646,8 +651,8 @@ public final class AddressPlan {
                 .anyMatch(other -> free(other, used) != null);
     }
 
-    /// Returns the addresses in use that another node wins, and claims again those that no claim
-    /// covers.
+    /// Returns a conflict for each address in use that another node has won. Makes a new claim for
+    /// any other address in use that none of our claims covers.
     private List<Conflict> cover(PeerClaims others) {
         AddressOwners owners = owners(others);
         List<Conflict> conflicts = new ArrayList<>();

@@ -42,8 +42,8 @@ public final class FreeSpace {
         this.taken = List.copyOf(all);
     }
 
-    /// A random free block of the current size, or of the next smaller one that is available; null
-    /// if not even the smallest is free.
+    /// A random free block with the prefix length [#targetLength], or else of the next smaller size
+    /// that is available; null if not even a block of the smallest size is free.
     @Nullable IpPrefix choose(RandomGenerator random) {
         int largest = targetLength();
         List<IpPrefix> reserved = new ArrayList<>(taken);
@@ -52,8 +52,9 @@ public final class FreeSpace {
         return chosen != null ? chosen : choose(largest, gaps(taken), random);
     }
 
-    /// The block size halves each time half of the remaining network has been claimed. So each such
-    /// half serves as many nodes as the one before.
+    /// The prefix length of the next block. The block size halves whenever the free space halves.
+    /// For example, blocks are `/26` until half of the network is claimed, and `/27` for the next
+    /// quarter, so that quarter serves as many nodes as the first half.
     private int targetLength() {
         long free = 0;
         for (Gap gap : gaps(taken)) {

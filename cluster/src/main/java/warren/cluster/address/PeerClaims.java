@@ -86,7 +86,8 @@ final class PeerClaims {
         return singles;
     }
 
-    /// Whether a node that can still object has a claim that contains all of `prefix`.
+    /// Whether an alive or suspect node has a claim that contains all of `prefix`. Only such a node
+    /// can object to our claim.
     boolean isOwned(IpPrefix prefix) {
         return all.stream()
                 .anyMatch(
@@ -94,10 +95,11 @@ final class PeerClaims {
                                 isPresent(theirs.member) && theirs.claim.prefix().contains(prefix));
     }
 
-    /// A tentative claim to exactly `prefix` that is better than `right`. A dead node's does not
-    /// count, because it installs no route and that node cannot withdraw it.
+    /// Another node's tentative claim to exactly `prefix` that beats `right`; null if there is
+    /// none. A dead node's tentative claim is ignored, because it installs no route and the node
+    /// cannot withdraw it.
     ///
-    /// @param right null if any claim is better
+    /// @param right the priority of our own claim; null if we have none, so that any claim wins
     @Nullable PeerClaim betterTentative(IpPrefix prefix, @Nullable Right right) {
         for (PeerClaim theirs : all) {
             if (theirs.claim.asked()

@@ -70,13 +70,14 @@ final class AntiEntropy {
         schedule(nowNanos + random.nextLong(GossipLayout.SYNC_INTERVAL));
     }
 
-    /// Compares with one node now.
+    /// Starts an anti-entropy exchange with `entry` now.
     void syncWith(MemberEntry entry, long nowNanos) {
         sendRoots(entry, tree.nameRoot(), nowNanos);
     }
 
-    /// Compares with one node now, and gets its name buckets even if they equal ours. Equal roots
-    /// are not answered, so this sends one that differs.
+    /// Starts an anti-entropy exchange that makes the peer send its name bucket hashes even if they
+    /// equal ours. A peer does not answer a root hash that equals its own, so this method sends our
+    /// name root inverted.
     void requestNameBuckets(MemberEntry entry, long nowNanos) {
         sendRoots(entry, ~tree.nameRoot(), nowNanos);
     }
@@ -115,7 +116,7 @@ final class AntiEntropy {
         }
     }
 
-    /// Compares with another node soon: there were differences.
+    /// Brings the next exchange forward, because the current exchange found differences.
     void resyncSoon(long nowNanos) {
         schedule(nowNanos + GossipLayout.RESYNC_DELAY + random.nextLong(GossipLayout.RESYNC_DELAY));
     }
@@ -210,7 +211,7 @@ final class AntiEntropy {
                     return false;
                 }
                 if (isOneOfEach(mine, theirs, MemberState.DEAD, MemberState.SUSPECT)) {
-                    return true; // a node that suspects it will time it out itself
+                    return true; // the suspecting side's own timeout will settle this
                 }
             }
             mergeState(from, theirs, found, nowNanos);
@@ -225,8 +226,8 @@ final class AntiEntropy {
         return true;
     }
 
-    /// Handles a node that they list and that is forgotten here. They should learn that, unless the
-    /// node has come back.
+    /// Handles a node that the peer still lists but that is FORGOTTEN here. We tell the peer that
+    /// the node is forgotten, unless the peer's entry shows that the node has come back.
     private boolean compareForgotten(
             MemberEntry from, MemberEntry known, Entry theirs, Differences found, long nowNanos) {
         int bySequence = Long.compareUnsigned(known.record.sequence(), theirs.sequence());
@@ -249,8 +250,8 @@ final class AntiEntropy {
                 || (mine.state == other && theirs.state() == one);
     }
 
-    /// Applies the other node's view of a node whose record both have, and notes what it should
-    /// learn.
+    /// Applies the peer's view of a node for which both sides have the same record. If our view is
+    /// newer, adds it to the states to send back.
     private void mergeState(MemberEntry from, Entry theirs, Differences found, long nowNanos) {
         applyState(from, theirs, nowNanos);
         MemberEntry mine = tree.get(theirs.id());
@@ -270,8 +271,8 @@ final class AntiEntropy {
                 nowNanos);
     }
 
-    /// Whether the other node should learn our view: it has a later incarnation, or the node is
-    /// dead here.
+    /// Whether the peer should learn our view of a node: we know a later incarnation, or the
+    /// incarnations are equal and only we consider the node dead.
     private static boolean isNewer(MemberEntry mine, Entry theirs) {
         return mine.incarnation != theirs.incarnation()
                 ? mine.incarnation > theirs.incarnation()

@@ -38,13 +38,14 @@ final class FailureDetector {
     private final Outbox outbox;
     private final Map<Integer, Ping> probes = new HashMap<>();
 
-    /// Pings on behalf of others; the oldest is dropped first.
+    /// The pings that we sent for other nodes' indirect probes, by ping number. If the map is full,
+    /// the oldest entry is dropped.
     private final Map<Integer, Relay> relays = BoundedMap.byAge(GossipLayout.MAX_RELAYS);
 
     private final Deque<MemberEntry> round = new ArrayDeque<>();
 
-    /// The ring in the order of our rounds. The order stays the same, so that we ping each peer at
-    /// even intervals and it can tell when we are late.
+    /// The ring peers in the order in which we probe them. Every round uses the same order, so that
+    /// each peer gets our pings at even intervals and can tell when a ping is late.
     private List<MemberEntry> order = List.of();
     private int lastNumber;
 
@@ -74,7 +75,7 @@ final class FailureDetector {
     void notifyState(MemberEntry entry, long nowNanos) {
         if (entry.link().mayNotify(nowNanos)) {
             WireWriter body = new WireWriter(64);
-            if (entry.state == MemberState.ALIVE) { // otherwise every datagram to it says so
+            if (entry.state == MemberState.ALIVE) { // sendWithUpdates adds the other states
                 body.put(GossipUpdate.state(entry, self));
             }
             sender.sendWithUpdates(entry, GossipLayout.PING, ++lastNumber, body);
@@ -170,9 +171,9 @@ final class FailureDetector {
         return round.poll();
     }
 
-    /// A peer of the ring whose own ping is late. Each node pings one peer of its ring every
-    /// second, so one of them notices a dead node at once, without waiting for its turn to probe
-    /// it.
+    /// A ring peer whose regular ping to us is overdue; null if there is none. A node pings one of
+    /// its ring peers every second. So when the node dies, the peer that was next misses a ping and
+    /// probes the node early, out of turn.
     private @Nullable MemberEntry overdue(long nowNanos) {
         List<MemberEntry> ring = roster.ring();
         long limitNanos = ring.size() * GossipLayout.PROBE_INTERVAL + GossipLayout.OVERDUE;

@@ -30,9 +30,10 @@ import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
 
 /// The membership of a cluster as one node sees it: failure detection, dissemination and
-/// anti-entropy, see `docs/protocols.md`. This class is the interface to the owner; [GossipParts]
-/// creates the parts that do the work. Confined to the gossip loop. It sends and reports everything
-/// through the [Outbox], during a call.
+/// anti-entropy, see `docs/protocols.md`. This class is the interface to the *owner*, the code
+/// that drives gossip (the agent or a simulation); [GossipParts] creates the parts that do the
+/// work. Confined to the gossip loop. It sends and reports everything through the [Outbox], during
+/// a call.
 public final class Gossip {
     /// The UDP port on node addresses, inside the tunnel. Below 1024, so that only root can send as
     /// the node, or bind the port while the agent is down.
@@ -61,7 +62,7 @@ public final class Gossip {
 
     /// @param own our record, signed; publish newer ones with [#publish]
     /// @param secrets the epochs held, newest first; copied, not destroyed
-    /// @param random jitter and choices; need not be strong
+    /// @param random for jitter and peer selection; need not be cryptographically strong
     public Gossip(
             ClusterId cluster,
             Identity identity,
@@ -123,8 +124,9 @@ public final class Gossip {
         parts.memberImport.learn(nodes, nowNanos);
     }
 
-    /// Adds a node that a join exchange accepted. Exchanges take seconds, so it is ignored if the
-    /// secret it proved has been replaced since, or if it was evicted.
+    /// Adds a node that a join exchange accepted. An exchange can take seconds, so access is
+    /// checked again: the node is ignored if it was evicted, or if it is not a member yet and the
+    /// secret that it proved (`tag`) is no longer the newest.
     public void admit(KnownNode joiner, int tag, long nowNanos) {
         NodeId id = joiner.record().id();
         if (!isEvicted(id) && (isMember(id) || parts.secrets.isNewest(tag))) {
@@ -132,8 +134,9 @@ public final class Gossip {
         }
     }
 
-    /// Restores the nodes that a restarted node had on disk. Nodes that left stay so; all others
-    /// count as unheard until a datagram arrives from them, whatever their state was.
+    /// Restores the member list from disk after a restart. Nodes that left or were forgotten keep
+    /// that state. All other nodes start as unheard (suspect, with incarnation 0), whatever their
+    /// saved state was.
     public void restore(List<KnownNode> nodes, long nowNanos) {
         timers.begin(nowNanos);
         parts.memberImport.restore(nodes, nowNanos);
@@ -185,7 +188,8 @@ public final class Gossip {
         parts.secrets.rotate(fresh, identity, List.of(Eviction.sign(id, name, identity, cluster)));
     }
 
-    /// Removes a dead node from every node's list. It returns if it sends again.
+    /// Removes a dead node from every node's member list. The node is listed again if it
+    /// resumes sending.
     ///
     /// @return false if it is not dead, or not known
     public boolean forget(NodeId id, long nowNanos) {
@@ -194,7 +198,7 @@ public final class Gossip {
         return entry != null && parts.table.markForgotten(entry, nowNanos);
     }
 
-    /// The secrets held, newest first, with the statements that made them valid.
+    /// The secrets held, newest first, with the signed rotations that introduced them.
     public List<Epoch> epochs() {
         return parts.secrets.held();
     }
@@ -216,8 +220,8 @@ public final class Gossip {
     }
 
     /// Sets the nodes that count as members in join exchanges although they have no record. Like
-    /// other members, they are dropped when this node adopts a secret from one that does not list
-    /// them.
+    /// other members, they are dropped when this node adopts a secret from a peer that does not
+    /// list them.
     public void vouchFor(Collection<IdentityKey> nodes) {
         parts.secrets.vouched.clear();
         nodes.forEach(node -> parts.secrets.vouched.put(node.id(), node));
@@ -332,8 +336,8 @@ public final class Gossip {
         return parts.unreadable.recent(nowNanos);
     }
 
-    /// Since when each node has left this node's own pings unanswered. Such a node can still count
-    /// as alive, because of other members or a join exchange.
+    /// For each node that does not answer our pings, the time of the first unanswered ping. Such a
+    /// node can still count as alive, because other members reach it or because of a join exchange.
     public Map<NodeId, Long> unanswered(long nowNanos) {
         Map<NodeId, Long> since = new HashMap<>();
         for (MemberEntry entry : roster.all()) {

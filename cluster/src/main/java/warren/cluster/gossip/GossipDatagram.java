@@ -59,7 +59,8 @@ sealed interface GossipDatagram {
 
     record NameWant(List<PageId> pages) implements GossipDatagram {}
 
-    /// New pages that the receiver forwards, after the record they depend on.
+    /// New name pages for the receiver to forward. Their node's record may precede them, because
+    /// that record may claim the addresses of the new names.
     record NamePush(List<GossipUpdate> updates) implements GossipDatagram {}
 
     @SuppressWarnings("ArrayRecordComponent") // compared bucket by bucket, never as a record
@@ -74,18 +75,19 @@ sealed interface GossipDatagram {
         }
     }
 
-    /// Counted, never thrown.
+    /// Why a body could not be parsed. Returned as a value and counted, never thrown.
     enum Malformed implements GossipDatagram {
         UNKNOWN_TYPE,
         BAD_BODY
     }
 
-    /// Everything that the sender knows of one bucket.
+    /// The summaries of the nodes that the sender has in one bucket of its [SyncTree].
     record Bucket(int number, List<Entry> entries) {}
 
     /// The summary of one node in a bucket.
     ///
-    /// @param tag a hash of the record, which distinguishes two records with the same number
+    /// @param tag a hash of the record, which distinguishes two records with the same
+    ///     sequence number
     record Entry(NodeId id, long sequence, int tag, MemberState state, int incarnation) {}
 
     /// The header of every datagram.

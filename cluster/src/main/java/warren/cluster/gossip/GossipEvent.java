@@ -28,8 +28,8 @@ public sealed interface GossipEvent {
     /// ours. If this happens again and again, another machine runs a clone of this node's state.
     record OwnRecordOutrun(long sequence, long instance) implements GossipEvent {}
 
-    /// The valid secrets have changed; newest first. Save them and the evictions, then publish a
-    /// record that announces them.
+    /// The valid secrets have changed; newest first. Save the secrets and the evictions, then
+    /// publish a record that announces the secrets.
     record EpochsChanged(List<Epoch> epochs) implements GossipEvent {
         public EpochsChanged {
             epochs = List.copyOf(epochs);
@@ -50,8 +50,9 @@ public sealed interface GossipEvent {
     /// neither evicted node has: call [Gossip#rotate].
     record RotationDue() implements GossipEvent {}
 
-    /// Try the join exchange on the underlay, with `target`, which is dead or unheard, or if that
-    /// is null, with a seed of the owner's choice. Emitted while this node is alone; and while some
-    /// node is dead, about every ten seconds in the whole cluster.
+    /// Try a join exchange over the underlay with `target`, a node that seems unreachable through
+    /// the tunnel. If `target` is null, the owner chooses a seed. Emitted repeatedly while this
+    /// node hears no peer. While any node is dead, some node of the cluster also emits this event
+    /// about every ten seconds.
     record RecoveryDue(@Nullable NodeRecord target) implements GossipEvent {}
 }

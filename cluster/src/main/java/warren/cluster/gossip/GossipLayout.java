@@ -3,8 +3,9 @@ package warren.cluster.gossip;
 
 import warren.cluster.node.NodeId;
 
-/// The numbers of the gossip protocol. `docs/protocols.md` draws the datagrams and gives the reason
-/// for every constant. Numbers of messages and updates are part of the protocol: append only.
+/// The constants of the gossip protocol. `docs/protocols.md` shows the datagram layouts and gives
+/// the reason for every constant. The type codes of messages and updates are part of the protocol:
+/// append only.
 final class GossipLayout {
     // Specification
 
@@ -31,7 +32,8 @@ final class GossipLayout {
     static final int UPDATE_OFFER = 4;
     static final int UPDATE_PAGE = 5;
 
-    /// Version, type, two secrets, record and incarnation, number.
+    /// Version, type, two secret tags, the sender's record sequence number and incarnation (two
+    /// bytes each), and the ping number.
     static final int HEADER_LENGTH = 1 + 1 + 4 + 4 + 4 + 4;
 
     static final int MAC_LENGTH = 16;
@@ -39,7 +41,7 @@ final class GossipLayout {
     /// Kind and length before each update.
     static final int UPDATE_HEADER_LENGTH = 1 + 2;
 
-    /// The most bytes before the record: node id, state and incarnation.
+    /// The most bytes that precede the record in a node update: node id, state and incarnation.
     static final int NODE_OVERHEAD = NodeId.LENGTH + 1 + 3;
 
     /// 16 bits, the size of the header's field.
@@ -49,13 +51,14 @@ final class GossipLayout {
     static final int BUCKETS = 256;
     static final int NETWORK_BUCKETS = 16;
 
-    /// Short enough for all buckets to fit one datagram.
+    /// The bytes per bucket hash: few enough for the hashes of all buckets to fit one datagram.
     static final int BUCKET_LENGTH = 4;
 
     /// Node id, sequence number, record tag, state, incarnation.
     static final int ENTRY_LENGTH = NodeId.LENGTH + 8 + 4 + 1 + 2;
 
-    /// A bucket's entries fit one datagram with header, MAC and the two bytes before them.
+    /// The most entries sent for one bucket: as many as fit a datagram along with the header, the
+    /// MAC, and two bytes for the bucket number and entry count.
     static final int BUCKET_ENTRIES =
             (Gossip.MAX_DATAGRAM - HEADER_LENGTH - MAC_LENGTH - 2) / ENTRY_LENGTH;
 
@@ -66,7 +69,8 @@ final class GossipLayout {
 
     static final long PROBE_INTERVAL = SECOND;
     static final long DIRECT_TIMEOUT = 500 * MILLISECOND;
-    /// A peer whose ping is this much later than one round of its ring gets probed.
+    /// A ring peer pings us once per round of its probes. If its ping is this much overdue, we
+    /// probe the peer out of turn.
     static final long OVERDUE = SECOND;
 
     static final long PROBE_TIMEOUT = SECOND;
@@ -74,7 +78,8 @@ final class GossipLayout {
     static final int RING_PEERS = 12;
     static final int MAX_HEALTH = 8;
 
-    /// With ten nodes. [#SUSPICION_STEP] is added for each ten times as many.
+    /// The timeout of a fully confirmed suspicion, in a cluster of up to ten nodes. Each tenfold
+    /// increase in cluster size adds [#SUSPICION_STEP].
     static final long SUSPICION_MIN = 4 * SECOND;
 
     static final long SUSPICION_STEP = SECOND;
@@ -97,7 +102,8 @@ final class GossipLayout {
     static final int STORM_RETRANSMIT = 6;
     static final int STORM_FANOUT = 8;
 
-    /// Above this, a node signs a new record, and counts from one again.
+    /// When its incarnation exceeds this value, a node signs a new record, which resets the
+    /// incarnation to 1.
     static final int HIGH_INCARNATION = MAX_INCARNATION / 2;
 
     static final long REPUBLISH_INTERVAL = SECOND;
@@ -106,12 +112,14 @@ final class GossipLayout {
     static final int ROLL_CALL_AT = 4;
 
     /// For this long after a death, we do not conclude that a partition has ended. When half of the
-    /// cluster is cut off, each node finds those nodes dead one by one, in its own time.
+    /// cluster is cut off, each node declares the unreachable nodes dead at different times, so
+    /// views differ just as they do after a partition.
     static final long DEATH_HOLD_DOWN = 5 * SECOND;
 
     static final long ROLL_CALL_INTERVAL = 60 * SECOND;
 
-    /// A longer list of nodes is a full member table, and is not spread as rumours.
+    /// The most nodes from one join exchange that are spread as rumours. A longer list is taken to
+    /// be a full member table, and is not spread.
     static final int MAX_RUMOURED_NODES = 16;
 
     /// The delay between a node's new record and our first ping: the owner must install the peer
@@ -130,8 +138,8 @@ final class GossipLayout {
     static final int BUDGET = 64;
     static final long BUDGET_INTERVAL = 50 * MILLISECOND;
 
-    /// How many signatures we verify at once because of one node's updates; later more, one per
-    /// interval.
+    /// The burst size of the token bucket that limits signature verifications for one peer's
+    /// updates. The bucket gains one token per [#VERIFICATION_INTERVAL].
     static final int VERIFICATIONS = 1024;
 
     static final long VERIFICATION_INTERVAL = 20 * MILLISECOND;
@@ -158,7 +166,7 @@ final class GossipLayout {
     /// How many pages we wait for at once.
     static final int MAX_PENDING_PAGES = 4096;
 
-    /// The pages kept of all nodes together: 16 MiB.
+    /// The most name pages stored for all nodes together: about 16 MiB.
     static final int MAX_PAGES = 16384;
 
     static final long DEAD_PROBE_INTERVAL = 5 * SECOND;
@@ -178,7 +186,7 @@ final class GossipLayout {
     static final long STALL_THRESHOLD = 2 * SECOND;
 
     /// Nodes that left or were forgotten are dropped after three days. A node that was cut off for
-    /// longer, and so missed it, must rejoin anyway.
+    /// longer, and so missed the removal, must rejoin anyway.
     static final long TOMBSTONE = 3 * 24 * 3600 * SECOND;
 
     private GossipLayout() {}

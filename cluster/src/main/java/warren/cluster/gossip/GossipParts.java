@@ -8,7 +8,7 @@ import warren.cluster.node.RecordJudge;
 import warren.cluster.secret.ClusterSecret;
 
 /// Creates the parts of one node's gossip, each after those it needs, and starts them. If two parts
-/// need each other, the lower one calls the upper one through an interface that this class
+/// need each other, the part created first calls the other through an interface that this class
 /// implements. Confined to the gossip loop.
 final class GossipParts {
     /// Passes [MemberTable]'s changes on.

@@ -104,8 +104,8 @@ final class GossipReceiver {
         return null;
     }
 
-    /// Handles a datagram of a member with another newest secret: it proves that the member is
-    /// alive, and its body is ignored.
+    /// Handles a datagram sealed with an older secret than our newest. The datagram proves that its
+    /// sender is alive, but its body is ignored.
     private @Nullable GossipDrop onOutdated(MemberEntry from, Header header, long nowNanos) {
         if ((short) from.record.sequence() == (short) header.sequence()) {
             table.heard(from, header.incarnation(), nowNanos);

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.cluster.node.WireWriter;
 
-/// Sends rumours to a few peers of the ring as long as there are any. Works in rounds, so that
-/// simultaneous changes travel together. Confined to the gossip loop.
+/// Sends rumours to a few ring peers as long as rumours are queued. Works in rounds, so that
+/// simultaneous changes share a datagram. Confined to the gossip loop.
 final class GossipRounds {
     private final Roster roster;
     private final GossipContext context;

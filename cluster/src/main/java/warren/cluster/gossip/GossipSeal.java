@@ -25,7 +25,8 @@ class GossipSeal {
         this.secrets = List.copyOf(secrets);
     }
 
-    /// Replaces the secrets. The caller must forget the keys kept with the members.
+    /// Replaces the secrets. The caller must clear each member's cached pair keys
+    /// with [MemberEntry#forgetKeys].
     void replace(List<ClusterSecret> newSecrets) {
         secrets = List.copyOf(newSecrets);
     }
@@ -95,7 +96,8 @@ class GossipSeal {
         return false;
     }
 
-    /// The newest secret that both nodes have, as far as this one knows; else our newest.
+    /// The tag of the secret with which to seal a datagram for `to`: the newest secret that we know
+    /// both nodes hold, or else our own newest.
     int tagFor(MemberEntry to) {
         if (holds(to.newest())) {
             return to.newest();

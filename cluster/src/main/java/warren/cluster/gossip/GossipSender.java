@@ -42,9 +42,9 @@ final class GossipSender {
         outbox.send(to.id, NodeAddress.of(cluster, to.id), datagram);
     }
 
-    /// Sends a datagram whose body ends in updates. If we do not consider the receiver alive, it
-    /// gets our view of its state. Unless it is suspect, it also gets rumours: each is sent only a
-    /// few times.
+    /// Sends a datagram with updates appended to `body`. A receiver that is suspect, dead or
+    /// forgotten here gets our view of its state, so that it can refute. Rumours are appended
+    /// unless the receiver has gone silent, which would waste their limited retransmissions.
     void sendWithUpdates(MemberEntry to, int type, int number, WireWriter body) {
         addView(to, body);
         if (!to.hasGoneSilent()) {
@@ -87,7 +87,8 @@ final class GossipSender {
         sendUpdates(to, GossipLayout.GOSSIP, updates, nowNanos);
     }
 
-    /// The same for any message type whose body is a list of encoded items.
+    /// Sends a list of encoded items as messages of `type`, in as many datagrams as the items need
+    /// and the receiver's budget allows.
     void sendUpdates(MemberEntry to, int type, List<byte[]> items, long nowNanos) {
         sendWhile(() -> to.link().spend(nowNanos), to, type, items);
     }

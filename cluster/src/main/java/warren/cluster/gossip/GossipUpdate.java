@@ -24,8 +24,8 @@ import warren.cluster.node.WireWriter;
 sealed interface GossipUpdate {
     /// A claim about a node's state.
     ///
-    /// @param sequence of the record that the incarnation belongs to
-    /// @param by the node that saw it
+    /// @param sequence the sequence number of the record that the incarnation belongs to
+    /// @param by the node that reports the state; for a suspicion, the accuser
     record State(NodeId about, MemberState state, long sequence, int incarnation, NodeId by)
             implements GossipUpdate {}
 

@@ -8,8 +8,8 @@ import java.util.List;
 /// loop.
 ///
 /// The node with the smaller id starts: two WireGuard initiations that cross cancel each other, and
-/// are repeated only after five seconds. The other node follows later, in case it had not installed
-/// its peer yet.
+/// are repeated only after five seconds. The other node follows later, in case it had not yet
+/// installed the first node as a WireGuard peer when the first attempt arrived.
 final class InitialSync {
     private final MemberEntry self;
     private final Roster roster;

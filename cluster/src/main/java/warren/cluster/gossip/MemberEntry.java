@@ -12,29 +12,32 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 
-/// The gossip loop's data about a node, this one included. Forty bytes, because there may be
-/// thousands; more only for nodes it talks with ([PeerLink]) and for suspects ([Suspicion]).
-/// Confined to the gossip loop; only [MemberTable] changes state and incarnation.
+/// The gossip loop's data about a node, this one included. An entry takes only forty bytes, because
+/// there may be thousands. Further data is allocated only for nodes that we exchange datagrams with
+/// ([PeerLink]) and for suspects ([Suspicion]). Confined to the gossip loop; only [MemberTable]
+/// changes state and incarnation.
 final class MemberEntry {
     final NodeId id;
 
     NodeRecord record;
     MemberState state;
 
-    /// The node's counter for the current `record`; 0 if it has not been heard since that record.
+    /// The counter that the node raises to refute suspicion. It restarts with each `record`, and is
+    /// 0 if the node has not been heard since that record.
     int incarnation;
 
-    /// How often this node has sent the rumours of its state, record and names; see [Rumours].
+    /// How many times we have sent the current rumour about the node's state, record and names;
+    /// see [Rumours].
     byte stateSent = Rumours.IDLE;
 
     byte recordSent = Rumours.IDLE;
 
     byte namesSent = Rumours.IDLE;
 
-    /// The pages of its names, by number; only [NameExchange] changes them.
+    /// The node's name pages, at most one per page number; only [NameExchange] changes them.
     List<NamePage> names = List.of();
 
-    /// Whether it has just appeared and awaits [InitialSync].
+    /// Whether the node has just appeared and awaits [InitialSync].
     boolean isNew;
 
     long sinceNanos;
@@ -52,18 +55,18 @@ final class MemberEntry {
         this.sinceNanos = nowNanos;
     }
 
-    /// Whether it belongs on the ring.
+    /// Whether the node may be alive, and so belongs on the ring.
     boolean isPresent() {
         return state == MemberState.ALIVE || state == MemberState.SUSPECT;
     }
 
-    /// Whether it was heard before and does not answer now, so that rumours sent to it may be lost.
-    /// False for a node that was never heard.
+    /// Whether the node was heard before and does not answer now, so that rumours sent to it may be
+    /// lost. False for a node that was never heard.
     boolean hasGoneSilent() {
         return state == MemberState.SUSPECT && incarnation > 0;
     }
 
-    /// The data we keep because we exchange datagrams with it; created on first use.
+    /// The state for exchanging datagrams with the node; created on first use.
     PeerLink link() {
         PeerLink known = link;
         if (known == null) {
@@ -73,7 +76,7 @@ final class MemberEntry {
         return known;
     }
 
-    /// The tag of its newest secret, from its last datagram or else from its record.
+    /// The tag of the node's newest secret, from its last datagram or else from its record.
     int newest() {
         return link == null || link.newest == 0 ? Secrets.announcedTag(this) : link.newest;
     }

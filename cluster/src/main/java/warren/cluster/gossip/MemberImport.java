@@ -57,17 +57,19 @@ final class MemberImport {
         }
     }
 
-    /// The entry of a failed node that the other side lists as running, or null. An exchange
-    /// outside the tunnel does not show that the node is reachable again, even with a newer record.
+    /// Our entry for `node` if the node has failed in our view but the other side of the join
+    /// exchange lists it as running; otherwise null. A join exchange outside the tunnel does not
+    /// prove that the node is reachable again, even if the exchange brings a newer record.
     private @Nullable MemberEntry wouldRevive(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
         boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
         return running && known != null && hasFailed(known) ? known : null;
     }
 
-    /// Accusations count only if they arrive through the tunnel. If the accuser can receive there
-    /// but not send, each join exchange would otherwise cause a refutation, and the accuser would
-    /// list a node that it cannot reach as alive again.
+    /// Whether the other side of a join exchange reports a failure of this node, or of a node that
+    /// is alive here. Such accusations count only if they arrive through the tunnel. Suppose that
+    /// the accuser can receive through the tunnel but not send. Each join exchange would otherwise
+    /// cause a refutation, and the accuser would again list as alive a node that it cannot reach.
     private boolean accusesLiveNode(KnownNode node) {
         if (node.record().id().equals(self.id)) {
             return node.state() != MemberState.ALIVE;

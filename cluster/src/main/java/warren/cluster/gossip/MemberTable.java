@@ -32,12 +32,12 @@ import warren.cluster.node.RecordJudge.Offer;
 ///
 /// Each node declares others dead only for itself, when its own suspicion has run out. So neither a
 /// hostile node nor a partitioned one can make others declare a node dead. A node is forgotten if
-/// it was dead and a member removed it from the lists. If a claim says so of a node that is not
-/// dead here, it counts as one more suspicion, and the node becomes FORGOTTEN when the suspicion
-/// runs out. A node has left if it signed a record that announces its departure; only a newer
-/// record of its own brings it back.
+/// it was dead and a member removed it from the lists. A FORGOTTEN claim about a node that is not
+/// dead here counts as one more suspicion, and the node becomes FORGOTTEN when the suspicion runs
+/// out. A node has left if it signed a record that announces its departure; only a newer record of
+/// its own brings it back.
 final class MemberTable {
-    /// Learns of changes, from within the call that makes them.
+    /// Notified of changes to the table synchronously, during the call that makes the change.
     interface Watcher {
         /// There are rumours to spread.
         void rumourQueued();
@@ -45,7 +45,7 @@ final class MemberTable {
         /// Whether an unknown node may be added.
         boolean admits(NodeId id);
 
-        /// A node that is reported alive is new, or was dead, forgotten or had left.
+        /// A node is now alive that was unknown, dead or forgotten before, or that had left.
         void appeared(MemberEntry entry);
     }
 
@@ -61,8 +61,8 @@ final class MemberTable {
 
     private final List<MemberEntry> suspects = new ArrayList<>();
 
-    /// The suspects whose suspicion may expire, by timer step. If a deadline has moved, the suspect
-    /// is listed at both steps.
+    /// The suspects by deadline, in steps of [GossipLayout#EXPIRY_INTERVAL]. If a deadline has
+    /// moved, the suspect is listed under both the old and the new step.
     private final Map<Long, List<MemberEntry>> expiring = new HashMap<>();
 
     private boolean died;
@@ -129,8 +129,8 @@ final class MemberTable {
 
     /// Applies a node's state and record.
     ///
-    /// @param by the node that reports it
-    /// @param forward whether we should pass it on
+    /// @param by the node that reports the state
+    /// @param forward whether to spread a new record as a rumour
     void learn(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         NodeRecord record = node.record();
         if (record.id().equals(self.id)) {
@@ -172,7 +172,7 @@ final class MemberTable {
                             record,
                             node.state(),
                             node.incarnation(),
-                            // the time is not on disk: assume long ago
+                            // the time of removal is not saved: assume long ago
                             nowNanos - GossipLayout.TOMBSTONE);
             roster.add(entry);
             timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> dropTombstone(entry, now));
@@ -194,7 +194,7 @@ final class MemberTable {
 
     /// Applies what a node says of another.
     ///
-    /// @return whether it refers to a record that is not known here
+    /// @return whether the claim refers to a record that is not known here
     boolean apply(GossipUpdate.State claim, long nowNanos) {
         if (claim.about().equals(self.id)) {
             applyToSelf(claim.sequence(), claim.state(), claim.incarnation(), nowNanos);
@@ -210,7 +210,7 @@ final class MemberTable {
 
     /// Applies an authenticated datagram from `entry` itself, whose record is the one known here.
     ///
-    /// @return whether to send the node our view of its state, because its own differs
+    /// @return whether to send the node our view of its state, because its own view differs
     boolean heard(MemberEntry entry, int claimed, long nowNanos) {
         applyAlive(entry, claimed, nowNanos);
         return entry.state != MemberState.ALIVE || claimed < entry.incarnation;
@@ -244,7 +244,7 @@ final class MemberTable {
             }
             case FORGOTTEN -> applyForgotten(entry, claimed, by, nowNanos);
             case LEFT -> {
-                // only a record says so
+                // ignored: only the node's own signed record can announce that it left
             }
         }
     }
@@ -300,7 +300,7 @@ final class MemberTable {
                 }
             }
             case LEFT -> {
-                // it has left, so no answer is expected
+                // the node has left, so no answer is expected
             }
         }
     }
@@ -340,8 +340,9 @@ final class MemberTable {
         return suspicion;
     }
 
-    /// When half a cluster is cut off, many suspicions end one after the other: one timer for each
-    /// step handles them.
+    /// Schedules the expiry of a suspicion. Deadlines are rounded up to steps of
+    /// [GossipLayout#EXPIRY_INTERVAL] with one timer per step, because many suspicions expire in
+    /// quick succession when half of a cluster is cut off.
     private void expireAt(long deadlineNanos, MemberEntry entry, Suspicion suspicion) {
         suspicion.deadlineNanos = deadlineNanos;
         long step = Math.ceilDiv(deadlineNanos, GossipLayout.EXPIRY_INTERVAL);
@@ -561,8 +562,9 @@ final class MemberTable {
         watcher.rumourQueued();
     }
 
-    /// When half of a cluster is cut off, only the first suspicion of each node is worth spreading.
-    /// Confirmations are not: every node reaches them itself.
+    /// Spreads a confirmed suspicion or a death, except during a rumour storm. When half of a
+    /// cluster is cut off, only the first suspicion of each node is worth spreading, because every
+    /// member then times the suspect out on its own.
     private void spreadUnlessStorm(MemberEntry entry) {
         if (Math.max(suspects.size(), rumours.size()) <= GossipLayout.STORM) {
             spread(entry);

@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compares names with peers after a start, until every bucket has matched a peer's once. Under
-/// churn, all buckets may never match at the same time. Confined to the gossip loop.
+/// Compares names with peers after a start, until every bucket has matched a peer's hash at least
+/// once. Under churn, all buckets may never match at the same time. Confined to the gossip loop.
 final class NameCatchUp {
     private final GossipContext context;
     private final AntiEntropy antiEntropy;
@@ -42,7 +42,7 @@ final class NameCatchUp {
         }
     }
 
-    /// Confirms every bucket except those that differ from a peer's.
+    /// Marks every bucket as up to date, except the buckets whose hash differed from the peer's.
     void compared(List<Integer> differing) {
         BitSet mismatched = new BitSet();
         differing.forEach(mismatched::set);

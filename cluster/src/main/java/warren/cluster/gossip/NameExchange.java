@@ -19,8 +19,9 @@ import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
 
 /// Replicates container names. A new page is pushed at once along a broadcast tree. Rumours repair
-/// what the push missed: they offer a page in some twenty bytes, and a node that lacks it asks for
-/// it. Each comparison of [AntiEntropy] includes the names. Confined to the gossip loop.
+/// what the push missed: a rumour announces a page's version in about twenty bytes, and a node that
+/// lacks that version requests the page. Each comparison of [AntiEntropy] includes the names.
+/// Confined to the gossip loop.
 ///
 /// ```
 /// A -> B  SYNC_ROOT      includes the root hash of A's name pages
@@ -134,7 +135,8 @@ final class NameExchange {
         }
     }
 
-    /// Compares what another node has with what is known here, both ways.
+    /// Compares the peer's page versions with ours. Sends the pages that are newer here, and
+    /// requests the pages that are newer there.
     void onOffers(MemberEntry from, List<GossipUpdate> offers, long nowNanos) {
         List<PageId> wanted = new ArrayList<>();
         List<byte[]> lacking = new ArrayList<>();
@@ -181,7 +183,8 @@ final class NameExchange {
         context.sender().sendUpdates(from, found, nowNanos);
     }
 
-    /// Several peers may offer the same page: only one is asked at a time.
+    /// Requests the offered pages that are newer than ours. Several peers may offer the same page,
+    /// but only one peer is asked at a time.
     void onOffer(MemberEntry from, GossipUpdate.Offer offer, long nowNanos) {
         MemberEntry entry = tree.get(offer.about());
         if (entry == null) {
@@ -296,7 +299,7 @@ final class NameExchange {
 
     private void push(MemberEntry to, MemberEntry owner, List<NamePage> changed, long nowNanos) {
         List<byte[]> updates = new ArrayList<>();
-        if (owner.recordSent != Rumours.IDLE) { // it may claim the addresses of the new names
+        if (owner.recordSent != Rumours.IDLE) { // a new record may claim the names' addresses
             updates.add(GossipUpdate.node(owner));
         }
         if (to.record.supports(Capability.NAME_PUSH)) {

@@ -64,8 +64,8 @@ final class NetworkExchange {
         }
     }
 
-    /// Compares once for each record of a peer, so that it catches up as soon as it joins or
-    /// restarts.
+    /// Sends our digest to a peer once for each new record of that peer, so that the peer catches
+    /// up as soon as it joins or restarts.
     void heard(MemberEntry from, long nowNanos) {
         if (!table.isEmpty()
                 && isCapable(from)
@@ -112,7 +112,8 @@ final class NetworkExchange {
                         });
     }
 
-    /// The ring, with random capable nodes in place of those that would not forward.
+    /// The peers to send changes to: the ring peers, with each peer that lacks
+    /// [Capability#NETWORKS] replaced by a random node that has the capability.
     private Set<MemberEntry> neighbours() {
         Roster roster = context.roster();
         Set<MemberEntry> peers = new LinkedHashSet<>(roster.ring());

@@ -14,10 +14,11 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 
-/// The pages of this node's own names. A name stays on its page, so that a change touches few.
-/// Confined to the gossip loop.
+/// The pages of this node's own names. A name stays on its page, so that a change touches few
+/// pages. Confined to the gossip loop.
 final class OwnNames {
-    /// Room for a million pages between two records, one a second for twelve days.
+    /// Page sequence numbers start at the record's sequence number shifted left by this many bits.
+    /// That leaves room for a million page versions per record: one a second for twelve days.
     private static final int PAGE_SEQUENCE_BITS = 20;
 
     private final ClusterId cluster;
@@ -30,8 +31,8 @@ final class OwnNames {
     /// Pages that must be signed again, because other nodes hold a version at least as new.
     private final BitSet superseded = new BitSet();
 
-    /// The number of the last page signed. It begins above the numbers of all earlier runs, because
-    /// each run starts with a new record.
+    /// The sequence number of the last page signed. It begins above the numbers of all earlier
+    /// runs, because each run starts with a new record.
     private long sequence;
 
     /// Whether [#arrange] was called: until then others keep the pages of the previous run.
@@ -105,7 +106,8 @@ final class OwnNames {
         return true;
     }
 
-    /// Notes that others have a page of ours that this agent did not sign.
+    /// Notes that other nodes may hold this page of ours from an earlier run of the agent. The page
+    /// will be signed again with a higher sequence number.
     void supersede(NamePage page) {
         sequence = Math.max(sequence, page.sequence());
         while (pages.size() <= page.number()) {

@@ -10,50 +10,54 @@ import warren.net.limit.TokenBucket;
 /// The gossip loop's data about a node it exchanges datagrams with: keys and the node's
 /// budgets. Confined to the gossip loop.
 final class PeerLink {
-    /// By the tag of the secret.
+    /// The keys shared with the peer, by the tag of the secret that they derive from.
     final Map<Integer, PairKeys> keys = HashMap.newHashMap(1);
 
-    /// How many probes in a row it answered only indirectly.
+    /// How many probes in a row the peer answered only indirectly.
     int missed;
 
-    /// The round-trip time of the last probe that it answered directly; negative before the first.
+    /// The round-trip time of the last probe that the peer answered directly; negative until the
+    /// first such answer.
     long roundTripNanos = -1;
 
-    /// Our pings since its last ACK, and when the first and the last of them were sent.
+    /// The number of our pings since the peer's last ACK, and when the first and the last of them
+    /// were sent.
     private int unanswered;
 
     private long firstUnansweredNanos;
     private long lastUnansweredNanos;
 
-    /// When it last pinged us, or when we probed it because its ping was late.
+    /// When the peer last pinged us.
     long pingedNanos;
 
     boolean pings;
 
-    /// The tag of the newest secret that its last datagram named; 0 if there was none.
+    /// The tag of the newest secret that the peer's last datagram named; 0 if there was none.
     int newest;
 
-    /// The sequence number of its record when we last compared networks on hearing it.
+    /// The sequence number of the peer's record when [NetworkExchange#heard] last sent the peer
+    /// our digest.
     long networksComparedAt;
 
-    /// When we last sent it our view of its state.
+    /// When we last sent the peer our view of its state.
     private long notifiedNanos;
 
     private boolean notified;
 
-    /// When we last added rumours to a reply to it.
+    /// When we last added rumours to a reply to the peer.
     private long updatesNanos;
 
     private boolean updatesSent;
 
-    /// Limits the sync datagrams we send it.
+    /// Limits the sync datagrams we send to the peer.
     private final TokenBucket budget =
             new TokenBucket(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
-    /// Limits the changes we push to it. Separate, so that churn does not starve anti-entropy.
+    /// Limits the changes we push to the peer. Separate from `budget`, so that churn does not
+    /// starve anti-entropy.
     final TokenBucket pushes = new TokenBucket(GossipLayout.BUDGET, GossipLayout.BUDGET_INTERVAL);
 
-    /// Limits the signatures we verify because of its updates.
+    /// Limits the signatures we verify because of the peer's updates.
     private final TokenBucket verifications =
             new TokenBucket(GossipLayout.VERIFICATIONS, GossipLayout.VERIFICATION_INTERVAL);
 
@@ -66,7 +70,8 @@ final class PeerLink {
         unanswered = 0;
     }
 
-    /// Empty unless several pings in a row went unanswered, the last of them within a minute.
+    /// When the first unanswered ping was sent. Empty unless several pings in a row went
+    /// unanswered, the first at least [GossipLayout#GRACE] ago and the last within the past minute.
     OptionalLong unansweredSince(long nowNanos) {
         return unanswered > 1
                         && nowNanos - firstUnansweredNanos >= GossipLayout.GRACE
@@ -75,7 +80,7 @@ final class PeerLink {
                 : OptionalLong.empty();
     }
 
-    /// Whether we may send it our view of its state again. If so, restarts the interval.
+    /// Whether we may send the peer our view of its state again. If so, restarts the interval.
     boolean mayNotify(long nowNanos) {
         if (notified && nowNanos - notifiedNanos < GossipLayout.NOTIFY_INTERVAL) {
             return false;
@@ -85,7 +90,7 @@ final class PeerLink {
         return true;
     }
 
-    /// Whether a reply to it may carry rumours. If so, restarts the interval.
+    /// Whether a reply to the peer may carry rumours. If so, restarts the interval.
     boolean maySendUpdates(long nowNanos) {
         if (updatesSent && nowNanos - updatesNanos < GossipLayout.GOSSIP_INTERVAL) {
             return false;
@@ -95,12 +100,12 @@ final class PeerLink {
         return true;
     }
 
-    /// Uses one sync datagram of its budget; false if none is left.
+    /// Takes a token for sending one sync datagram to the peer; false if no token is left.
     boolean spend(long nowNanos) {
         return budget.take(nowNanos);
     }
 
-    /// Uses one signature of its budget; false if none is left.
+    /// Takes a token for verifying one signature from the peer; false if no token is left.
     boolean spendVerification(long nowNanos) {
         return verifications.take(nowNanos);
     }

@@ -6,11 +6,11 @@ import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.MemberState;
 
 /// Decides when the owner should try the join exchange on the underlay, because nodes cannot be
-/// reached through the tunnel. There are three cases. A node that heard others and now hears none
-/// asks at once, since it may have been evicted. A node that has heard none since it started asks
-/// after a while. And as long as a node is dead, some node of the whole cluster asks about every
-/// ten seconds, because nodes on either side of a partition still hear some peers. Confined to the
-/// gossip loop.
+/// reached through the tunnel. There are three cases. A node that heard others and now hears no
+/// peer requests an exchange at once, since it may have been evicted. A node that has heard no peer
+/// since it started requests an exchange after a while. And as long as a node is dead, some node of
+/// the whole cluster requests an exchange about every ten seconds, because nodes on either side of
+/// a partition still hear some peers. Confined to the gossip loop.
 final class Recovery {
     private final MemberTable table;
     private final Roster roster;
@@ -67,8 +67,9 @@ final class Recovery {
         timers.at(nowNanos + interval, (now, _) -> check(now));
     }
 
-    /// Usually targets a node that cannot be reached. If there is none, targets one that was
-    /// reachable until now.
+    /// Chooses the target of the join exchange. A node that is alone prefers a peer that it still
+    /// lists as alive, then a dead peer, then a suspect. Any other node targets only dead peers.
+    /// One request in four names no target, so that the owner tries a seed.
     private void requestRecovery() {
         MemberEntry lost = alone ? roster.any(MemberState.ALIVE, random) : null;
         if (lost == null) {

@@ -13,8 +13,8 @@ import java.util.Set;
 final class Ring {
     private Ring() {}
 
-    /// The distances of each node's peers, among `n` nodes in the order of their ids: forwards and
-    /// backwards, all different, none 0.
+    /// The offsets from a node to its ring peers, on a circle of `n` nodes sorted by id. A peer `d`
+    /// places behind has the offset `n - d`. The offsets are distinct and never 0.
     static List<Integer> offsets(int n) {
         List<Integer> offsets = new ArrayList<>();
         if (n - 1 <= GossipLayout.RING_PEERS) {
@@ -45,7 +45,8 @@ final class Ring {
         return best;
     }
 
-    /// The distances in one direction, from 1 towards half the circle: half as many as peers.
+    /// The distances to the ring peers in one direction, growing geometrically from 1 towards
+    /// `n / 2`. Each distance gives two peers: one ahead and one behind.
     private static int[] distances(int n) {
         int[] distances = new int[GossipLayout.RING_PEERS / 2];
         int last = 0;

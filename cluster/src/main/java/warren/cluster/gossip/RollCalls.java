@@ -2,8 +2,8 @@
 package warren.cluster.gossip;
 
 /// After a partition, makes every node raise its incarnation, because thousands may need to refute
-/// their death. Answers and passes on only one call per interval, so a hostile member gains little.
-/// Confined to the gossip loop.
+/// their death. This request is a *roll call*. A node answers and forwards only one roll call per
+/// interval, so a hostile member cannot cause much traffic with them. Confined to the gossip loop.
 final class RollCalls {
     private final GossipContext context;
     private final MemberTable table;

@@ -22,10 +22,11 @@ final class Roster {
     /// Sorted by id.
     private final List<MemberEntry> entries = new ArrayList<>();
 
-    /// The nodes that may be alive, sorted by id: the circle of the ring.
+    /// The alive and suspect nodes, sorted by id: the circle from which ring peers are chosen.
     private final List<MemberEntry> present = new ArrayList<>();
 
-    /// Linear probing. The length is a power of two, and at most two thirds are in use.
+    /// The entries by id, as a hash table with linear probing. The length is a power of two, and at
+    /// most two thirds of the slots are in use.
     private @Nullable MemberEntry[] table = new @Nullable MemberEntry[16];
 
     /// The number of nodes in each state, by its code.
@@ -182,7 +183,7 @@ final class Roster {
         int at = firstFrom(present, self);
         List<MemberEntry> peers = new ArrayList<>();
         for (int offset : Ring.offsets(present.size() + 1)) {
-            // The list lacks this node, so the nodes after its position have moved up by one.
+            // `present` omits this node, so each later node has the index `position - 1`.
             int position = Math.floorMod(at + offset, present.size() + 1);
             peers.add(present.get(position < at ? position : position - 1));
         }

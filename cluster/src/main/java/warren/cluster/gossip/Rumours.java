@@ -10,9 +10,10 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
 
 /// The updates to spread: the state or the record of a node has changed. Every datagram with room
-/// carries some. Each rumour is sent a limited number of times, the least sent first. A rumour is
-/// the entry itself, encoded when it is sent: so a newer state replaces an older one, and thousands
-/// of rumours cost a few bytes each. Bounded by the number of nodes. Confined to the gossip loop.
+/// carries some rumours. Each rumour is sent a limited number of times, the least sent first. The
+/// queues hold references to each [MemberEntry], which is encoded only when the rumour is sent. So
+/// a newer state replaces an older one, and thousands of rumours cost a few bytes each. Bounded by
+/// the number of nodes. Confined to the gossip loop.
 final class Rumours {
     /// The value of [MemberEntry#stateSent] and the similar counters if there is nothing to send.
     static final byte IDLE = -1;
@@ -22,8 +23,9 @@ final class Rumours {
         RECORD
     }
 
-    /// The waiting rumours, by how often each was sent. An entry that was restarted, or dropped,
-    /// may still be in the queue of its earlier count; its own count shows that.
+    /// The waiting rumours: queue `i` holds the rumours that were sent `i` times. A rumour that was
+    /// restarted or dropped may remain in its old queue. It is skipped there, because the counter
+    /// in its [MemberEntry] does not match the queue's index.
     private final List<Deque<MemberEntry>> states = new ArrayList<>();
 
     private final List<Deque<MemberEntry>> records = new ArrayList<>();
@@ -55,7 +57,7 @@ final class Rumours {
         }
     }
 
-    /// Offers a node's names.
+    /// Queues a rumour that announces the versions of a node's name pages.
     void spreadNames(MemberEntry about) {
         if (about.namesSent == IDLE) {
             names.addFirst(about);
@@ -135,8 +137,8 @@ final class Rumours {
         }
     }
 
-    /// If there are many rumours at once, each needs fewer repetitions: anti-entropy repairs the
-    /// few that a node misses.
+    /// How many times each rumour is sent. The limit is lower during a rumour storm: anti-entropy
+    /// repairs the few updates that a node then misses.
     private int limit(int nodes) {
         int steps = (int) Math.ceil(Math.log10(Math.max(10, nodes)));
         return waiting > GossipLayout.STORM
@@ -172,7 +174,7 @@ final class Rumours {
         }
     }
 
-    /// @return false if it does not fit
+    /// @return false if the update does not fit
     private static boolean write(
             Kind kind, MemberEntry entry, NodeId self, WireWriter out, int end) {
         switch (kind) {

@@ -27,26 +27,29 @@ import warren.cluster.secret.Rotation;
 /// The secrets that this node holds and the evictions it knows. Gets the newest secret from other
 /// members. Confined to the gossip loop. `docs/adr/0012` has the rules and their reasons.
 public final class Secrets {
-    /// More than a cluster evicts in years. The list is for display only. An evicted node is
-    /// refused in any case, because no member lists it and it lacks the secret.
+    /// The most evictions remembered: more than a cluster makes in years. An evicted node is
+    /// refused even after it has dropped off this list, because no member lists it and it lacks
+    /// the secret.
     public static final int MAX_EVICTIONS = 4096;
 
     private static final long ANNOUNCE_INTERVAL = GossipLayout.SECOND;
     private static final long REQUEST_INTERVAL = GossipLayout.SECOND;
     private static final int MAX_REQUESTED = 64;
 
-    /// How many members outside the ring each round notifies.
+    /// How many random members that lack the newest secret are notified in each round of
+    /// announcements, in addition to the ring peers.
     private static final int EXTRA_TARGETS = 3;
 
     /// Two nodes that have been in touch for this long have the same members, except for those that
     /// are just joining.
     private static final long CONVERGED_AFTER = 60 * GossipLayout.SECOND;
 
-    /// How long a node may take to switch to a better secret. Usually it takes a second or two.
+    /// How long a node may take to switch to the secret that won a comparison of chains. Usually it
+    /// takes a second or two.
     private static final long ADOPT_WITHIN = 30 * GossipLayout.SECOND;
 
     /// Several nodes may want to generate the secret that merges two chains. Each waits for a
-    /// random time up to this, in case another is faster.
+    /// random time up to this limit, in case another node generates the secret first.
     private static final long ROTATE_WITHIN = 4 * GossipLayout.SECOND;
 
     private final GossipContext context;
@@ -62,14 +65,16 @@ public final class Secrets {
     /// them.
     private List<Eviction> pending = List.of();
 
-    /// The members that both chains know. Only they remain when that secret is generated.
+    /// The member list of the other side of a pending merge. When this node generates the merging
+    /// secret, it drops the members that are not on this list.
     private Set<NodeId> common = Set.of();
 
-    /// Newest secrets of others that this node rejects, by tag: it does not ask for them again.
+    /// The secrets of other nodes that this node has rejected, by tag. It does not request these
+    /// secrets again.
     private final Map<Integer, Declined> declined = new HashMap<>();
 
-    /// When we last asked for a secret, by its tag: a member that announces nonexistent secrets
-    /// must not delay requests for real ones.
+    /// When we last asked for a secret, by its tag. The rate limit is per tag, because a member
+    /// that announces nonexistent secrets must not delay requests for real ones.
     private final Map<Integer, Long> requested = BoundedMap.byAge(MAX_REQUESTED);
 
     /// @param holder the member that we asked
@@ -146,8 +151,8 @@ public final class Secrets {
         return nodes;
     }
 
-    /// A node that rejects our secret permanently soon looks dead: neither side accepts the other's
-    /// datagrams.
+    /// Whether `entry` uses the declined secret with this tag. If the rejection is permanent, dead
+    /// nodes count too: neither side accepts the other's datagrams, so such nodes soon look dead.
     private static boolean follows(MemberEntry entry, int tag, Declined it) {
         boolean holds = entry.newest() == tag;
         if (entry.isPresent()) {
@@ -175,8 +180,8 @@ public final class Secrets {
         rotateIfPending();
     }
 
-    /// Notes the newest secret that an authenticated datagram of `from` named, and asks for it if
-    /// it is unknown.
+    /// Notes the newest secret that an authenticated datagram of `from` named, and requests that
+    /// secret if this node lacks it.
     ///
     /// @param under the tag of the secret with which the datagram was sealed
     void heard(MemberEntry from, int under, int newest, long nowNanos) {
@@ -233,7 +238,7 @@ public final class Secrets {
 
     private void decline(JoinStep.Joined joined, Epochs theirs, boolean permanent) {
         int tag = theirs.newest().tag();
-        if (!epochs.holds(tag)) { // else the other is behind, and will ask us
+        if (!epochs.holds(tag)) { // otherwise the responder is behind, and will ask us
             Declined before = declined.get(tag);
             long since = before == null ? context.timers().now() : before.sinceNanos;
             declined.put(tag, new Declined(joined.responder(), since, permanent));
@@ -251,12 +256,12 @@ public final class Secrets {
         return keys;
     }
 
-    /// Adopts the other's secrets, evictions and members. Nodes that are not on its list were
-    /// evicted, or joined with a secret that has been replaced.
+    /// Adopts the responder's secrets, evictions and members. Nodes that the responder does not
+    /// list were evicted, or joined with a secret that has been replaced.
     private void adoptChain(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
         boolean joiner = isJoining();
-        // After a migration, chains that end in the same secret differ in length, and the other's
-        // list may lack members that it has not met yet.
+        // After a migration, chains that end in the same secret differ in length, and the
+        // responder's list may lack members that it has not met yet.
         boolean onlyHistory =
                 !vouched.isEmpty() && theirs.newest().secret().equals(epochs.newest().secret());
         if (!onlyHistory && !isPlainRotation(joined.responder(), theirs, nowNanos)) {
@@ -290,8 +295,9 @@ public final class Secrets {
         }
     }
 
-    /// Whether the other chain only has a new secret, generated a moment ago, and no evictions.
-    /// Then we keep joining nodes that the other has not heard of yet.
+    /// Whether the responder's chain merely extends ours without evictions, and the responder has
+    /// been alive here for [#CONVERGED_AFTER]. Then any node that the responder does not list has
+    /// only just joined, so we keep that node.
     private boolean isPlainRotation(NodeRecord responder, Epochs theirs, long nowNanos) {
         MemberEntry entry = roster.get(responder.id());
         return epochs.since(theirs).isEmpty()
@@ -301,8 +307,8 @@ public final class Secrets {
                 && nowNanos - entry.sinceNanos >= CONVERGED_AFTER;
     }
 
-    /// Merges two chains: this node, or a faster one, generates a secret with the evictions of
-    /// both, for the members that both know.
+    /// Schedules the merge of two chains. Unless another node does so first, this node generates a
+    /// secret with the evictions of both chains, for the members that both sides know.
     private void merge(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
         Set<NodeId> earlier = evictedBefore(theirs);
         earlier.add(self.id);

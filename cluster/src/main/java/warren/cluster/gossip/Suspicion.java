@@ -13,11 +13,12 @@ final class Suspicion {
     /// The node's index in the list of suspects.
     int index;
 
-    /// Whether others have forgotten the node: then it is forgotten here once it is dead.
+    /// Whether another member has reported the suspect as FORGOTTEN. If so, the suspect becomes
+    /// FORGOTTEN here too when the suspicion expires.
     boolean forgotten;
 
-    /// The first accuser, then those who confirmed. An array, not a list, since half of thousands
-    /// may be suspect.
+    /// The first accuser, then the nodes that confirmed the suspicion. An array takes less memory
+    /// than a list, which matters when a partition makes thousands of nodes suspect.
     private final @Nullable NodeId[] accusers =
             new @Nullable NodeId[1 + GossipLayout.CONFIRMATIONS];
 
@@ -64,7 +65,7 @@ final class Suspicion {
         double scale = Math.log10(Math.max(10, nodes)) - 1;
         double min = GossipLayout.SUSPICION_MIN + GossipLayout.SUSPICION_STEP * scale;
         double max = min * GossipLayout.UNCONFIRMED_FACTOR;
-        // all but the suspect and the first accuser
+        // Any node can confirm, except the suspect and the first accuser.
         int wanted = Math.min(GossipLayout.CONFIRMATIONS, nodes - 2);
         if (wanted < 1) {
             return (long) max; // no other node could confirm

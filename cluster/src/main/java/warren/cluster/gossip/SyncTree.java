@@ -16,8 +16,8 @@ import warren.cluster.node.NodeId;
 /// A hash tree over the member table, so that two nodes find their differences with little traffic:
 /// a root over 256 buckets, and the entries of each bucket. A bucket contains all ids that start
 /// with one byte. Nodes that left or were forgotten are not included, because each node drops them
-/// in its own time; suspicion is not either, because it does not last. A bucket is hashed again
-/// only after one of its nodes has changed. Confined to the gossip loop.
+/// at a different time. A suspect node hashes like an alive node, because suspicion is short-lived.
+/// A bucket is hashed again only after one of its nodes has changed. Confined to the gossip loop.
 ///
 /// The hash is not cryptographic. A member that makes two sets collide only hides its own updates
 /// from some nodes, which it could also do by not sending them.
@@ -65,7 +65,8 @@ final class SyncTree {
         return shortened(nameHashes);
     }
 
-    /// The buckets that differ, from a random start so that none starves if replies are truncated.
+    /// The numbers of the buckets whose hashes differ. The list starts at a random bucket, so that
+    /// truncated replies do not always omit the same buckets.
     static List<Integer> differing(int[] mine, int[] theirs, RandomGenerator random) {
         int first = random.nextInt(mine.length);
         return IntStream.range(first, first + mine.length)
@@ -95,7 +96,8 @@ final class SyncTree {
         return new Bucket(number, entries);
     }
 
-    /// The entry of a node, which may be this one; null if the comparison does not include it.
+    /// The entry of a node, which may be this node; null if the node is unknown, has left or
+    /// was forgotten.
     @Nullable MemberEntry get(NodeId id) {
         MemberEntry entry = id.equals(self.id) ? self : roster.get(id);
         return entry == null || !entry.state.isListed() ? null : entry;
@@ -105,7 +107,7 @@ final class SyncTree {
         return id.high() >>> 8;
     }
 
-    /// All nodes of one bucket that the comparison includes.
+    /// The nodes of one bucket, except nodes that left or were forgotten.
     List<MemberEntry> members(int number) {
         List<MemberEntry> members = new ArrayList<>();
         for (MemberEntry entry : roster.bucket(number)) {
@@ -169,7 +171,7 @@ final class SyncTree {
         return mix(hash, 2L * entry.incarnation + (entry.state == MemberState.DEAD ? 1 : 0));
     }
 
-    /// Mixes both with the finaliser of splitmix64 (Steele, Lea and Flood, 2014).
+    /// Mixes `next` into `hash` with the finaliser of splitmix64 (Steele, Lea and Flood, 2014).
     private static long mix(long hash, long next) {
         long z = hash * 31 + next + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -10,7 +10,7 @@ final class Timers {
     /// The action of a timer.
     @FunctionalInterface
     interface Action {
-        /// @param lateNanos how long after its time it runs
+        /// @param lateNanos how long after its scheduled time the action runs
         void run(long nowNanos, long lateNanos);
     }
 
@@ -26,7 +26,7 @@ final class Timers {
     private long scheduled;
     private long now;
 
-    /// Sets the time at the beginning of a call of the owner.
+    /// Sets the current time. [Gossip] does so at the start of each call that passes a time.
     void begin(long nowNanos) {
         now = nowNanos;
     }
@@ -40,7 +40,7 @@ final class Timers {
         queue.add(new Timer(atNanos, scheduled++, action));
     }
 
-    /// Runs all timers that are due, also those that these schedule.
+    /// Runs all timers that are due, including due timers that are scheduled during this call.
     void run(long nowNanos) {
         Timer next = queue.peek();
         while (next != null && next.atNanos - nowNanos <= 0) {

@@ -8,7 +8,8 @@ import warren.cluster.node.NodeId;
 
 /// Recent [Unreadable] input, at most one entry per sender and kind. Confined to the gossip loop.
 final class UnreadableLog {
-    /// Several anti-entropy rounds, so that a lasting cause is reported without gaps.
+    /// How long an entry is kept: several anti-entropy rounds, so that a persistent problem is
+    /// reported without gaps.
     private static final long RETENTION = 60 * GossipLayout.SECOND;
 
     private static final int CAPACITY = 1024;

@@ -8,8 +8,8 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 
-/// Applies the updates that a member sent, and asks it for records that they mention and that are
-/// unknown here. Verifies a signature only if the record is new, and only within the sender's
+/// Applies the updates that a member sent, and asks that member for any unknown records that the
+/// updates refer to. Verifies a signature only if the record is new, and only within the sender's
 /// budget. Confined to the gossip loop.
 final class UpdateHandler {
     private final RecordJudge verifier;

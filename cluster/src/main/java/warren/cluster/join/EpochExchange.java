@@ -14,8 +14,8 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
-/// Lets two members that share no secret tell each other the number of their newest one. Their
-/// identities authenticate it, and it grants nothing. See `docs/protocols.md`.
+/// Lets two members that share no secret tell each other the number of their newest secret. Their
+/// identity keys authenticate the exchange, which grants no access. See `docs/protocols.md`.
 ///
 /// An instance is the initiator's side of one connection. Not thread-safe.
 public final class EpochExchange implements AutoCloseable {
@@ -23,14 +23,17 @@ public final class EpochExchange implements AutoCloseable {
     private static final int REPLY_LENGTH = JoinLayout.HANDSHAKE_LENGTH + Integer.BYTES;
     private static final int REQUEST_LENGTH = REPLY_LENGTH + HINT_LENGTH;
 
-    /// Bounds the key agreements per request if a member forged IDs with the same hint.
+    /// The most members tried as the sender of a request, which carries only the first bytes of the
+    /// sender's ID (the hint). Bounds the key agreements per request if a member forged IDs with
+    /// the same hint.
     private static final int MAX_CANDIDATES = 4;
 
     /// The responder's members. Called on the thread that owns the stream.
     public interface Peers {
         List<NodeRecord> members();
 
-        /// The request may be a replay, so the member's epoch may be higher by now.
+        /// Receives the epoch that a member stated in its request. The request may be a replay, so
+        /// the member's epoch may be higher by now.
         void reported(NodeId member, int epoch);
     }
 
@@ -75,7 +78,8 @@ public final class EpochExchange implements AutoCloseable {
         return true;
     }
 
-    /// Empty unless the responder has proved that it is the peer.
+    /// The number of the peer's newest secret; empty until the peer has sent an
+    /// authenticated reply.
     public OptionalInt peerEpoch() {
         return peerEpoch;
     }

@@ -24,7 +24,8 @@ public final class Invitation {
     /// Releases without invitations report this prefix as a token from another version.
     private static final String PREFIX = "warren2.";
 
-    /// The same for an entry point's invitations, which have a URL before the addresses.
+    /// The prefix of an entry point's invitations, which have a URL before the addresses. Releases
+    /// without entry points report it as a token from another version.
     private static final String ENTRY_POINT_PREFIX = "warren3.";
 
     private static final int KEY_LENGTH = 32;
@@ -62,12 +63,13 @@ public final class Invitation {
         return new Invitation(cluster, issuer.key(), id, deriveKey(issuer, id), seeds, null);
     }
 
-    /// @param url the issuer's; null if it is no entry point
+    /// @param url the issuer's WebSocket URL; null if the issuer is not an entry point
     public Invitation withEntryPoint(@Nullable WebSocketUrl url) {
         return new Invitation(cluster, issuer, id, key, seeds, url);
     }
 
-    /// Deriving the key lets the issuer authenticate a refusal after it has deleted the entry.
+    /// Derives an invitation's preshared key from the issuer's identity. So the issuer can still
+    /// send an authenticated refusal after it has deleted its record of the invitation.
     static byte[] deriveKey(Identity issuer, InvitationId id) {
         byte[] seed = issuer.seed();
         try {
@@ -77,7 +79,8 @@ public final class Invitation {
         }
     }
 
-    /// Tells invitations, including damaged ones, from tokens.
+    /// Whether the text starts like an invitation rather than a join token. The rest of the text
+    /// may be damaged.
     public static boolean hasPrefix(String text) {
         return text.strip().startsWith(PREFIX) || text.strip().startsWith(ENTRY_POINT_PREFIX);
     }

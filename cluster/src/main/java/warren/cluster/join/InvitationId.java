@@ -6,7 +6,8 @@ import warren.cluster.node.WireWriter;
 
 /// Identifies an invitation at its issuer. It is not secret.
 public record InvitationId(long value) {
-    /// @throws IllegalArgumentException without the text, which may be a whole invitation
+    /// @throws IllegalArgumentException if the text is not an ID. The message omits the text, which
+    ///     may be a whole invitation
     public static InvitationId parse(String text) {
         if (!text.matches("[0-9a-f]{16}")) {
             throw new IllegalArgumentException("an invitation ID has 16 hexadecimal digits");

@@ -3,10 +3,12 @@ package warren.cluster.join;
 
 import warren.cluster.node.NodeId;
 
-/// Decides on redemptions. Implementations are thread-safe.
+/// Decides whether an invitation may be exchanged for the cluster secret. Implementations
+/// are thread-safe.
 public interface InvitationIssuer {
-    /// Stores the use durably before it returns a grant.
+    /// Grants or denies one use of the invitation. A granted use is stored durably before this
+    /// method returns.
     ///
-    /// @param node has proved its identity and that it holds the invitation
+    /// @param node the joining node, which has proved its identity and that it holds the invitation
     Redemption redeem(InvitationId id, NodeId node);
 }

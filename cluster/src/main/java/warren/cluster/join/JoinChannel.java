@@ -53,7 +53,8 @@ final class JoinChannel implements AutoCloseable {
         maxFrame = JoinLayout.MAX_FRAME;
     }
 
-    /// Appends bytes from the stream. Never holds more than these and one frame.
+    /// Appends bytes from the stream. The buffer never holds more than the new bytes plus
+    /// one frame.
     void append(byte[] bytes) {
         byte[] joined = Arrays.copyOf(buffer, buffer.length + bytes.length);
         System.arraycopy(bytes, 0, joined, buffer.length, bytes.length);
@@ -88,8 +89,8 @@ final class JoinChannel implements AutoCloseable {
         return frame(new WireWriter().u8(JoinLayout.FRAME_SEALED).put(sealed).toBytes());
     }
 
-    /// The message in a sealed frame; null unless it is the very next one that the other side
-    /// sealed.
+    /// The message in a sealed frame; null unless the frame is authentic and the next in the
+    /// sequence that the other side sealed.
     byte @Nullable [] open(byte[] frame) {
         if (frame[0] != JoinLayout.FRAME_SEALED) {
             return null;

@@ -3,7 +3,7 @@ package warren.cluster.join;
 
 /// Why a join exchange ended early.
 public enum JoinFailure {
-    /// The two hold different cluster secrets, or belong to different clusters.
+    /// The two nodes hold different cluster secrets, or belong to different clusters.
     WRONG_SECRET,
     /// The other end speaks another version of the exchange.
     WRONG_VERSION,
@@ -15,8 +15,8 @@ public enum JoinFailure {
     EVICTED,
     /// A record or a proof fails verification, or belongs to another node.
     BAD_PROOF,
-    /// The cluster holds a record of this node that is not older: sign one with a larger
-    /// sequence number, which [JoinStep.Failed] names, and try again.
+    /// The cluster holds a record of this node that is at least as new as the record presented.
+    /// Sign a record with a sequence number above the number in [JoinStep.Failed], and try again.
     OUTRUN,
     /// The cluster has no room for another node.
     FULL,
@@ -24,6 +24,7 @@ public enum JoinFailure {
     UNWANTED,
     /// Another identity has the same node address.
     ADDRESS_TAKEN,
-    /// The secret was replaced by a rotation, and the cluster does not know the node from before.
+    /// The joining node proved a secret that a rotation has replaced, and it is not already
+    /// a member.
     OUTDATED
 }

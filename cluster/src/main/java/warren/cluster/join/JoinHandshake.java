@@ -35,7 +35,7 @@ final class JoinHandshake implements AutoCloseable {
     private final byte[] ephemeral = new byte[LENGTH];
 
     JoinHandshake(byte[] prologue) {
-        hash = blake.begin(LENGTH).update(PROTOCOL).finish(); // longer than a hash, so it is hashed
+        hash = blake.begin(LENGTH).update(PROTOCOL).finish(); // Noise hashes names over 32 bytes
         chainingKey = hash.clone();
         mixHash(prologue);
     }
@@ -64,7 +64,7 @@ final class JoinHandshake implements AutoCloseable {
     }
 
     /// The payload; null unless the message is authentic and comes from the node that read the
-    /// first.
+    /// first message.
     byte @Nullable [] readSecond(byte[] message) {
         byte[] theirs = Arrays.copyOf(message, LENGTH);
         mixEphemeral(theirs);

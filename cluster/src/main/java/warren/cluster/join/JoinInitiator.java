@@ -176,8 +176,8 @@ public final class JoinInitiator implements AutoCloseable {
         }
     }
 
-    /// Reveals this node's identity only if it accepts the network, because the member then
-    /// installs it permanently.
+    /// Reveals this node's identity only if it accepts the network, because the responder adds this
+    /// node permanently once it has the identity.
     private void onNetwork(@Nullable OverlayNetwork network, List<JoinStep> steps) {
         String problem = network == null ? null : objection.to(network);
         if (network == null) {

@@ -3,12 +3,13 @@ package warren.cluster.join;
 
 import warren.cluster.secret.Epochs;
 
-/// The numbers of the join exchange; `docs/protocols.md` draws the frames. Numbers of frames,
-/// messages and fields are part of the protocol: append only.
+/// The constants of the join exchange; `docs/protocols.md` shows the frame layouts. The codes of
+/// frames, messages and fields are part of the protocol: append only.
 final class JoinLayout {
     // Specification
 
-    /// In every handshake frame, unencrypted, and in the prologue.
+    /// The protocol version. It appears unencrypted in every handshake frame, and in the
+    /// Noise prologue.
     static final int VERSION = 2;
 
     static final String PROLOGUE = "warren join";
@@ -35,7 +36,7 @@ final class JoinLayout {
     static final int FIELD_CLUSTER_NAME = 4;
     static final int FIELD_EPOCHS = 5;
 
-    /// Empty; present if the overlay has no isolated networks.
+    /// A flag without a value; present if the overlay has no isolated networks.
     static final int FIELD_FLAT = 6;
 
     /// Frame type, version, then an ephemeral key and the tag of an empty payload.
@@ -56,7 +57,7 @@ final class JoinLayout {
     /// A NODES message ends once it is longer than this.
     static final int CHUNK = 16 * 1024;
 
-    /// A chunk, one more record, and the seal around it.
+    /// The longest frame: a full [#CHUNK], one more record, and the encryption overhead.
     static final int MAX_FRAME = CHUNK + 2 * 1024;
 
     /// How many secrets we try on a HELLO: all that a node holds. We always try them all, so that

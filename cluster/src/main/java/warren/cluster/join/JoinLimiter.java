@@ -13,9 +13,9 @@ import warren.net.limit.TokenBucket;
 ///
 /// The work spent on a source grows only with what it has proved. A HELLO that proves the secret,
 /// or a replay of one, counts against its source: there is a token bucket for each IPv4 address and
-/// each IPv6 `/64`. A joining node that then proves its identity counts against the total of all
-/// sources. So unauthenticated clients, replays and evicted nodes cannot use up the total. Silent
-/// connections do not count.
+/// each IPv6 `/64`. A joining node that then proves its identity counts against a global token
+/// bucket. So unauthenticated clients, replays and evicted nodes cannot drain the global bucket.
+/// Silent connections do not count.
 ///
 /// If the table of sources is full, the one least recently seen is forgotten, so memory is bounded.
 public final class JoinLimiter {
@@ -25,7 +25,8 @@ public final class JoinLimiter {
 
     private static final long SOURCE_INTERVAL_NANOS = 2_000_000_000L;
 
-    /// All nodes of a cluster of a thousand may come back at once; each proof costs a millisecond.
+    /// The burst size for all sources together. A thousand nodes may rejoin at once, and verifying
+    /// each proof of identity costs a millisecond.
     private static final int TOTAL_BURST = 200;
 
     private static final long TOTAL_INTERVAL_NANOS = 20_000_000L;
@@ -48,11 +49,11 @@ public final class JoinLimiter {
         return PendingConnections.source(address);
     }
 
-    /// Whether to answer an authenticated HELLO from `address`; counts it. Old secrets count
-    /// separately: any holder of an old token knows one, and must not use up the share of joining
-    /// nodes in the same network.
+    /// Whether to answer an authenticated HELLO from `address`; takes a token from the source's
+    /// bucket. HELLOs with an old secret have a separate bucket, so that the holder of an old join
+    /// token cannot lock out joining nodes with the same source address.
     ///
-    /// @param newest whether it proves the newest secret
+    /// @param newest whether the HELLO proves the newest secret
     public boolean hear(IpAddress address, boolean newest, long nowNanos) {
         synchronized (lock) {
             Source source = new Source(source(address), newest);
@@ -62,7 +63,8 @@ public final class JoinLimiter {
         }
     }
 
-    /// Whether one more joining node that has proved itself may be installed now; counts it.
+    /// Whether one more joining node that has proved its identity may be installed now; takes a
+    /// token from the global bucket.
     public boolean admit(long nowNanos) {
         synchronized (lock) {
             return total.take(nowNanos);

@@ -23,8 +23,8 @@ import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The sealed messages of a join. The sender holds the cluster secret but is trusted no more than
-/// others: the caller checks signatures.
+/// The sealed messages of a join. The sender holds the cluster secret but that does not make the
+/// content trustworthy: the caller checks signatures.
 @SuppressWarnings("ArrayRecordComponent") // messages are destructured, never compared
 public sealed interface JoinMessage {
     /// From the initiator: its record, and the proof over the handshake hash.
@@ -36,10 +36,10 @@ public sealed interface JoinMessage {
     record Welcome(NodeRecord record, byte[] proof, ClusterDescriptor cluster, List<Epoch> epochs)
             implements JoinMessage {}
 
-    /// Some of the evictions.
+    /// One chunk of the responder's list of evictions.
     record Evictions(List<Eviction> evictions) implements JoinMessage {}
 
-    /// Some of the nodes.
+    /// One chunk of the responder's member list.
     record Nodes(List<KnownNode> nodes) implements JoinMessage {}
 
     /// The last message.
@@ -62,9 +62,9 @@ public sealed interface JoinMessage {
         FULL(2, JoinFailure.FULL),
         ADDRESS_TAKEN(3, JoinFailure.ADDRESS_TAKEN),
         BAD_PROOF(4, JoinFailure.BAD_PROOF),
-        /// The cluster holds a record of the node that is not older.
+        /// The cluster holds a record of the node that is at least as new as the record presented.
         SEQUENCE(5, JoinFailure.OUTRUN),
-        /// The node proved an older secret, and the cluster does not know it.
+        /// The node proved an older secret, and is not already a member.
         OUTDATED(6, JoinFailure.OUTDATED);
 
         private final int code;

@@ -60,7 +60,7 @@ public final class JoinResponder implements AutoCloseable {
         /// Whether a node that proves only an older secret may get the newest.
         boolean isMember(NodeId id);
 
-        /// The secrets held, newest first, with their statements.
+        /// The secrets held, newest first, with their signed rotations.
         List<Epoch> epochs();
 
         List<Eviction> evictions();
@@ -90,8 +90,8 @@ public final class JoinResponder implements AutoCloseable {
     /// The joining node that the owner is installing.
     private @Nullable NodeId joiner;
 
-    /// @param secrets the secrets that may join, newest first; at most four are tried. Not
-    ///     destroyed here
+    /// @param secrets the secrets that a joining node may prove, newest first; at most four are
+    ///     tried. Not destroyed here
     /// @param random a cryptographically strong generator
     public JoinResponder(
             ClusterId cluster,
@@ -132,7 +132,7 @@ public final class JoinResponder implements AutoCloseable {
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
     public List<JoinStep> onBytes(byte[] bytes) {
         List<JoinStep> steps = new ArrayList<>();
-        // the joining node sends nothing after that
+        // The joining node sends nothing after PRESENT, so later bytes are ignored.
         if (state == State.HELLO || state == State.PRESENT) {
             channel.append(bytes);
         }
@@ -159,8 +159,8 @@ public final class JoinResponder implements AutoCloseable {
             throw new IllegalStateException("no Install step is pending");
         }
         state = State.OVER;
-        // Read the epochs before checking access: a node evicted with the newest secret is no
-        // longer a member then.
+        // Read the epochs before checking access. If they include a secret that was generated to
+        // evict the joining node, the check is then certain to see that eviction.
         List<Epoch> epochs = membership.epochs();
         Denial denial = checkAccess(Objects.requireNonNull(joiner), false);
         if (denial != null) {
@@ -330,7 +330,7 @@ public final class JoinResponder implements AutoCloseable {
 
     /// Why a node may not have the newest secret; null if it may.
     ///
-    /// @param newest whether it proved that secret, and so need not be a member yet
+    /// @param newest whether the node proved the newest secret, and so need not be a member yet
     private @Nullable Denial checkAccess(NodeId id, boolean newest) {
         if (membership.isEvicted(id)) {
             return Denial.EVICTED;

@@ -9,8 +9,8 @@ import warren.cluster.node.KnownNode;
 import warren.cluster.secret.Eviction;
 
 /// The messages that a joining node gets once it is installed: WELCOME, EVICTIONS, NODES, END. Each
-/// message is built and sealed lazily. So a slow reader makes us hold one message, not all: those
-/// of a full cluster have eight megabytes.
+/// message is built and sealed lazily. So a slow reader makes us hold one message, not the whole
+/// response, which takes eight megabytes for a full cluster.
 final class JoinResponse implements Iterator<JoinStep> {
     private final JoinChannel channel;
     private final Iterator<Eviction> evictions;

@@ -17,7 +17,7 @@ public sealed interface JoinStep {
     /// Responder: install this node as a peer (and [Gossip#admit] it), then call
     /// [JoinResponder#installed]. Its record is verified, and it is the node at the other end.
     ///
-    /// @param tag of the secret that it proved
+    /// @param tag the tag of the secret that the joining node proved
     record Install(KnownNode newcomer, int tag) implements JoinStep {}
 
     /// Initiator: the cluster has accepted this node. Nodes include the responder.

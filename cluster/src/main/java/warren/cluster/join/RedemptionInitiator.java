@@ -63,7 +63,7 @@ public final class RedemptionInitiator implements AutoCloseable {
         return channel.isBroken() ? MALFORMED : null;
     }
 
-    /// The bytes that spend one use on this identity.
+    /// The frame that asks the issuer to spend one use of the invitation on `identity`.
     public byte[] claim(Identity identity) {
         if (!authenticated || channel.isBroken()) {
             throw new IllegalStateException("no authenticated issuer");
@@ -81,7 +81,8 @@ public final class RedemptionInitiator implements AutoCloseable {
             return MALFORMED;
         }
         if (!authenticated) {
-            // Every holder knows the preshared key, so only the signature identifies the issuer.
+            // Every holder of the invitation knows the preshared key, so only the signature
+            // identifies the issuer.
             IdentityKey signer =
                     RedemptionCodec.verify(RedemptionCodec.ISSUER, message, handshake.hash());
             authenticated = signer != null && invitation.issuer().equals(signer);

@@ -41,7 +41,8 @@ final class RedemptionResponder {
             if (handshake.readFirst(key, in.take(in.remaining()), theirs) == null) {
                 return refuse();
             }
-            // Spent invitations get this far too, so they share the limit of outdated secrets.
+            // A used-up invitation also passes the handshake, so all redemptions count against the
+            // rate limit for outdated secrets.
             if (!gate.admits(false)) {
                 return List.of(failed("too many redemptions from this address"));
             }

@@ -57,7 +57,7 @@ public final class NetworkTable {
         return entries.get(key);
     }
 
-    /// Sorted by name, including those in conflict.
+    /// The named networks, sorted by name, including networks that a [#conflict] disables.
     public List<Definition> definitions() {
         return all(Definition.class).toList();
     }
@@ -67,8 +67,8 @@ public final class NetworkTable {
         return owners.get(subnet);
     }
 
-    /// The older network that has this one's subnet, which disables this one; null if there is
-    /// none.
+    /// The older network that has the same subnet as `network`, and so disables `network`; null if
+    /// there is none.
     public @Nullable Definition conflict(Definition network) {
         Definition owner = owner(network.subnet());
         return network.equals(owner) ? null : owner;
@@ -79,7 +79,8 @@ public final class NetworkTable {
         return get(Reservation.key(node)) instanceof Reservation it ? it.subnets() : 0;
     }
 
-    /// The version for a new entry with this key. It saturates, so removal always remains possible.
+    /// The version for a new entry with this key. The version saturates at `Long.MAX_VALUE`. A
+    /// tombstone wins a tie, so a network can be removed even then.
     public long nextVersion(String key, long nowMillis) {
         NetworkEntry held = get(key);
         return held == null
@@ -87,9 +88,9 @@ public final class NetworkTable {
                 : Math.max(nowMillis, Math.min(held.version(), Long.MAX_VALUE - 1) + 1);
     }
 
-    /// A subnet without a named network that is also `free`. The search starts at a hash of the
-    /// name, so concurrent creations usually pick the same subnet for one name and different ones
-    /// for two.
+    /// Picks a subnet that no named network uses and that `free` accepts. The search starts at a
+    /// hash of the name, so nodes that create networks concurrently usually pick the same subnet
+    /// for the same name, and different subnets for different names.
     public OptionalInt pick(String name, IntPredicate free) {
         int start = LabelledHash.of(4, "warren network subnet", name.getBytes(US_ASCII))[0];
         return IntStream.range(0, NetworkEntry.SUBNETS)

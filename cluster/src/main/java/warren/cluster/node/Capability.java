@@ -16,7 +16,7 @@ public enum Capability {
 
     /// Follows its peers' key rotations: answers key notices, and relays them.
     KEY_ROTATION(2),
-    /// Enforces access rules, and issues grants for those of other nodes.
+    /// Enforces access rules, and issues grants for the access rules of other nodes.
     ACCESS_RULES(3);
 
     private final int bit;

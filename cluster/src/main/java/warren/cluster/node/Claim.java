@@ -10,9 +10,10 @@ import warren.net.IpPrefix;
 ///     the claimer had seen. Of two overlapping claims the smaller counter wins, then the smaller
 ///     node id
 /// @param asked whether the claim is tentative: it installs no route and loses to any established
-///     claim. The node establishes it once no other has objected
+///     claim. The node establishes it once no other node has objected
 public record Claim(IpPrefix prefix, long lamport, boolean asked) {
-    /// The highest counter. Whatever a member claims, there is room for the claims of all others.
+    /// The highest Lamport counter. The cap keeps a member from making other nodes' counters
+    /// overflow by publishing a huge value.
     public static final long MAX_LAMPORT = 1L << 48;
 
     public Claim {

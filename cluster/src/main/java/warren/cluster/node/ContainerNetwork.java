@@ -9,19 +9,19 @@ import warren.net.IpPrefix;
 /// A network that containers are on: the common one of a cluster, or an isolated one, whose
 /// containers reach only each other. Immutable.
 ///
-/// @param overlay the cluster's
+/// @param overlay the cluster's overlay network
 /// @param number 0 for the common network; isolated ones count from 1
 public record ContainerNetwork(OverlayNetwork overlay, int number) {
     public boolean isCommon() {
         return number == 0;
     }
 
-    /// Its IPv4 addresses; the common network's prefix contains the isolated networks.
+    /// This network's IPv4 prefix; the common network's prefix contains the isolated networks.
     public IpPrefix prefix() {
         return isCommon() ? overlay.prefix() : overlay.isolated(number);
     }
 
-    /// Its IPv4 and its IPv6 addresses.
+    /// This network's IPv4 and IPv6 prefixes.
     public List<IpPrefix> prefixes(ClusterId cluster) {
         return List.of(
                 prefix(),
@@ -30,7 +30,8 @@ public record ContainerNetwork(OverlayNetwork overlay, int number) {
                         : NodeAddress.container(cluster, prefix()));
     }
 
-    /// How many IPv4 addresses it has, without those of other networks.
+    /// The number of IPv4 addresses in this network, excluding any range reserved for
+    /// isolated networks.
     public long size() {
         IpPrefix setAside = setAside();
         return prefix().size() - (setAside == null ? 0 : setAside.size());
@@ -41,7 +42,7 @@ public record ContainerNetwork(OverlayNetwork overlay, int number) {
         return isCommon() ? overlay.separate() : null;
     }
 
-    /// The length of the largest block that a node claims there.
+    /// The prefix length of the largest block that a node claims in this network.
     public int blockLength() {
         return OverlayNetwork.blockLength(prefix().length());
     }

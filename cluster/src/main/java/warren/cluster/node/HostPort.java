@@ -6,7 +6,7 @@ import warren.net.IpAddress;
 /// A host and a port on the underlay as people write them: `192.0.2.7:51820`, `[2001:db8::7]:51820`
 /// or `host.example:51821`. Never resolves names. Immutable.
 ///
-/// @param host an address literal in its recommended text, or a DNS name in lower case
+/// @param host an address literal in its canonical form, or a DNS name in lower case
 /// @param port 1 to 65535
 public record HostPort(String host, int port) {
     /// The longest DNS name in text, RFC 1035 section 3.1.
@@ -60,7 +60,7 @@ public record HostPort(String host, int port) {
         return IpAddress.parse(host);
     }
 
-    /// As [#parse] reads it back.
+    /// The text form that [#parse] accepts, such as `[2001:db8::7]:51820`.
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

@@ -54,7 +54,7 @@ public final class Identity implements Destroyable {
         }
     }
 
-    /// @param seed 32 bytes, copied; the caller wipes its own
+    /// @param seed 32 bytes, copied; the caller wipes its own array
     public static Identity ofSeed(byte[] seed) {
         return new Identity(seed);
     }

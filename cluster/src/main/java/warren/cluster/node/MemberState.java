@@ -6,13 +6,14 @@ import org.jspecify.annotations.Nullable;
 /// How this node sees another. The codes are part of the protocol: append only.
 public enum MemberState {
     ALIVE(1),
-    /// It has not answered lately, or has not been heard since this agent started.
+    /// The node has not answered lately, or has not been heard since this agent started.
     SUSPECT(2),
-    /// No node could reach it while it was suspect. It is still probed indefinitely, at a low rate.
+    /// The node did not refute a suspicion in time. It is still probed indefinitely, at a low rate.
     DEAD(3),
-    /// It announced that it is leaving the cluster.
+    /// The node announced that it is leaving the cluster.
     LEFT(4),
-    /// It was dead, and a member removed it from the lists. It returns if it sends again.
+    /// The node was dead, and a member removed it from the member lists. It is listed again if it
+    /// resumes sending.
     FORGOTTEN(5);
 
     private final int code;

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 
-/// A page of the names that a node gives to its containers, with the bytes it signed. Each page has
-/// a sequence number of its own, so that a change costs one page, not all. Immutable.
+/// A page of the names that a node gives to its containers, with the bytes it signed. Each
+/// page has a sequence number of its own, so that only a changed page must be signed and sent
+/// again. Immutable.
 ///
 /// ```
 /// version = 1 | node id (10) | page (1) | sequence (varint) | names … | signature (64)
@@ -20,7 +21,7 @@ import warren.net.IpAddress;
 /// Parsing does not check the signature: [#isSignedBy] does. Nor does it check whether the node
 /// owns the addresses, since that depends on the claims of all nodes: the DNS server must check it.
 public final class NamePage {
-    /// With its headers it fits a gossip datagram.
+    /// The longest page in bytes: with its headers, such a page just fits a gossip datagram.
     public static final int MAX_LENGTH = 1032;
 
     /// The most pages of a node. They have room for 400 names of the greatest length, and for 1300
@@ -31,7 +32,8 @@ public final class NamePage {
 
     private static final int VERSION = 1;
 
-    /// The bytes left for names with the longest sequence number.
+    /// The bytes available for names on a page, assuming the longest encoding of the
+    /// sequence number.
     private static final int ROOM =
             MAX_LENGTH - 1 - NodeId.LENGTH - 1 - 9 - IdentityKey.SIGNATURE_LENGTH;
 
@@ -81,7 +83,7 @@ public final class NamePage {
     /// Reads a page without checking its signature.
     ///
     /// @param bytes copied
-    /// @return null if they are not a page
+    /// @return null if the bytes are not a page
     public static @Nullable NamePage parse(byte[] bytes) {
         if (bytes.length > MAX_LENGTH || bytes.length < IdentityKey.SIGNATURE_LENGTH) {
             return null;
@@ -104,7 +106,7 @@ public final class NamePage {
         return valid ? new NamePage(bytes.clone(), node, number, sequence, names) : null;
     }
 
-    /// Whether this identity signed it for this cluster. Takes half a millisecond.
+    /// Whether this identity signed the page for this cluster. Takes half a millisecond.
     public boolean isSignedBy(IdentityKey identity, ClusterId cluster) {
         int end = bytes.length - IdentityKey.SIGNATURE_LENGTH;
         return identity.id().equals(node)
@@ -121,7 +123,8 @@ public final class NamePage {
         return number;
     }
 
-    /// Of two pages with one number, that with the larger sequence number counts.
+    /// The page's version. Of two pages with the same node and page number, the larger sequence
+    /// number wins.
     public long sequence() {
         return sequence;
     }

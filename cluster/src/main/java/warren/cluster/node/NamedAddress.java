@@ -10,7 +10,8 @@ import warren.net.IpAddress;
 ///
 /// @param name one or more DNS labels, in lower case, as [#ofTitle] makes it
 public record NamedAddress(String name, IpAddress address) implements Comparable<NamedAddress> {
-    /// All labels together: as long as a single one may be (RFC 1035 section 2.3.4).
+    /// The longest name, including all labels and dots. It equals the DNS limit for a single label
+    /// (RFC 1035 section 2.3.4).
     public static final int MAX_LENGTH = 63;
 
     private static final Pattern NAME =

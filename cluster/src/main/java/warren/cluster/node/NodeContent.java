@@ -18,7 +18,7 @@ import warren.net.PublicKey;
 /// @param claims blocks and single addresses; at most [#MAX_CLAIMS]
 /// @param epochs the tags of the secrets the node holds, newest first; at most [#MAX_EPOCHS]
 /// @param trusted IPv4 subnets of the underlay that the node is on and trusts; at most
-///     [#MAX_TRUSTED]. With a node that trusts the same one it exchanges packets unencrypted
+///     [#MAX_TRUSTED]. Two nodes that trust the same subnet exchange packets unencrypted
 /// @param relays members that forward for the node, which sits behind a NAT; at most [#MAX_RELAYS]
 /// @param leaving whether the node leaves the cluster with this record
 public record NodeContent(

@@ -58,7 +58,7 @@ public record NodeId(int high, long low) implements Comparable<NodeId> {
         return bytes;
     }
 
-    // By hand, for speed: every update of every datagram looks up an id.
+    // Replaces the generated `equals` for speed: every update in every datagram looks up an id.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NodeId it && low == it.low && high == it.high;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import warren.net.PublicKey;
 import warren.net.WebSocketUrl;
 
-/// A node's signed content, together with the exact bytes that were signed. So a relay passes on
-/// fields that its version does not know. Immutable.
+/// A node's signed content, together with the exact bytes that were signed. So a node that forwards
+/// the record preserves fields that its release does not know. Immutable.
 ///
 /// Parsing does not check the signature: [#isSignedFor] does. [RecordJudge] calls it before a
 /// record is stored, so stored records are verified.
@@ -59,8 +59,9 @@ public final class NodeRecord implements ParsedRecord {
         return sign(content, EnumSet.allOf(Capability.class), identity, cluster);
     }
 
-    /// Signs `content` with these capabilities. A full record omits the release version, and then
-    /// the capabilities, so that its node still starts after an upgrade.
+    /// Signs `content` with these capabilities. If the record would be too long, the release
+    /// version is omitted first, and then the capabilities, so that the node still starts after
+    /// an upgrade.
     public static NodeRecord sign(
             NodeContent content,
             Set<Capability> capabilities,
@@ -69,7 +70,7 @@ public final class NodeRecord implements ParsedRecord {
         return sign(content, capabilities, ReleaseVersion.CURRENT, null, null, identity, cluster);
     }
 
-    /// [#signWithEntryPoint] for a node that is none.
+    /// Like [#signWithEntryPoint], for a node that is not an entry point.
     public static NodeRecord signWithNextKey(
             NodeContent content,
             @Nullable PublicKey nextKey,
@@ -78,8 +79,8 @@ public final class NodeRecord implements ParsedRecord {
         return signWithEntryPoint(content, nextKey, null, identity, cluster);
     }
 
-    /// Signs `content` with the WireGuard key that will replace its key, and with the node's URL. A
-    /// full record omits the URL, and then the next key.
+    /// Signs `content` together with the node's next WireGuard key and its entry point URL. If the
+    /// record would be too long, the URL is omitted first, and then the next key.
     public static NodeRecord signWithEntryPoint(
             NodeContent content,
             @Nullable PublicKey nextKey,
@@ -146,7 +147,8 @@ public final class NodeRecord implements ParsedRecord {
         return NodeRecordCodec.parse(bytes);
     }
 
-    /// Whether its identity signed it for this cluster. Takes half a millisecond.
+    /// Whether the node's identity key signed this record for this cluster. Takes half
+    /// a millisecond.
     public boolean isSignedFor(ClusterId cluster) {
         int end = bytes.length - IdentityKey.SIGNATURE_LENGTH;
         return identity.verify(
@@ -158,7 +160,8 @@ public final class NodeRecord implements ParsedRecord {
         return identity;
     }
 
-    /// The key with which others agree on keys with this node ([PairKeys]). It never changes.
+    /// The X25519 public key from which other nodes derive the keys that they share with this node
+    /// ([PairKeys]). It never changes.
     public PublicKey agreementKey() {
         return agreementKey;
     }
@@ -189,7 +192,7 @@ public final class NodeRecord implements ParsedRecord {
         return new WireguardKeys(content.wireguardKey(), nextKey);
     }
 
-    /// Where the node accepts WebSocket connections; null if it is no entry point.
+    /// Where the node accepts WebSocket connections; null if it is not an entry point.
     public @Nullable WebSocketUrl entryPoint() {
         return entryPoint;
     }
@@ -211,7 +214,7 @@ public final class NodeRecord implements ParsedRecord {
         out.put(bytes);
     }
 
-    /// Whether these are the signed bytes.
+    /// Whether `other` equals this record's encoding, byte for byte.
     public boolean isMadeOf(byte[] other) {
         return Arrays.equals(bytes, other);
     }
@@ -234,8 +237,8 @@ public final class NodeRecord implements ParsedRecord {
     }
 
     /// Whether this record replaces `held` of the same node. The larger sequence number wins. No
-    /// honest node signs two records with the same number; if there are two, the larger bytes win,
-    /// so that all nodes agree.
+    /// honest node signs two records with the same number; if there are two, the lexicographically
+    /// larger encoding wins, so that all nodes agree.
     public boolean replaces(NodeRecord held) {
         int bySequence = Long.compareUnsigned(sequence(), held.sequence());
         return bySequence != 0 ? bySequence > 0 : Arrays.compareUnsigned(bytes, held.bytes) > 0;

@@ -47,7 +47,7 @@ public final class NodeRecordCodec {
     private static final int EPOCHS = 9;
     private static final int LEAVING = 16;
 
-    /// Tentative claims. A node that does not know this field need not answer them.
+    /// Tentative claims. Older nodes skip this unknown field, so they ignore tentative claims.
     private static final int TENTATIVE_CLAIMS = 20;
 
     private static final int TRUSTED = 21;
@@ -63,7 +63,8 @@ public final class NodeRecordCodec {
 
     private NodeRecordCodec() {}
 
-    /// Everything but the signature.
+    /// Encodes the header and the content fields. The caller appends any optional fields, such as
+    /// [#releaseFields], and the signature.
     public static byte[] encode(NodeContent content, IdentityKey identity, PublicKey agreementKey) {
         WireWriter out = new WireWriter();
         out.u8(VERSION).put(identity.toBytes()).put(agreementKey.toBytes());
@@ -255,7 +256,8 @@ public final class NodeRecordCodec {
             return name;
         }
 
-        /// Null for a syntax that only a later release knows.
+        /// Reads an entry point's URL; null if this release cannot parse it. The record stays
+        /// valid, because a later release may have extended the syntax.
         private static @Nullable WebSocketUrl url(WireReader in) {
             try {
                 return WebSocketUrl.parse(new String(in.take(in.remaining()), US_ASCII));

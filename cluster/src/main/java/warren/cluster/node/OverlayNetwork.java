@@ -19,16 +19,17 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
     /// The largest private network is `10.0.0.0/8`.
     public static final int MIN_LENGTH = 8;
 
-    /// Room for sixteen of the smallest blocks.
+    /// The prefix length of the smallest overlay network, which holds sixteen `/30` blocks.
     public static final int MAX_LENGTH = 26;
 
-    /// The length of the default block: it has room for 62 containers, and a /16 has 1024 such
-    /// blocks.
+    /// The prefix length of the default block: it has room for 62 containers, and a /16 has 1024
+    /// such blocks.
     public static final int BLOCK_LENGTH = 26;
 
     public static final int MIN_BLOCK_LENGTH = 30;
 
-    /// How much longer the prefixes of isolated networks are. In a `/16` they are `/24`.
+    /// How many bits longer an isolated network's prefix is than the overlay's. For example, the
+    /// isolated networks of a `/16` are `/24`.
     private static final int ISOLATED_BITS = 8;
 
     /// RFC 6890's special blocks that cannot hold containers, because they are never unicast or
@@ -74,10 +75,10 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         return new OverlayNetwork(IpPrefix.parseExact(text));
     }
 
-    /// Whether a claim is valid: it lies inside and is no larger than a block of this network. So
-    /// one claim cannot take the whole network. One record holds 64 claims, at most a sixteenth of
-    /// the default network, but possibly all of a /20 or smaller. `docs/security.md` says why there
-    /// is no limit per node.
+    /// Whether a claim is valid: it lies inside this network and is no larger than a block. So one
+    /// claim cannot take the whole network. One record holds 64 claims, at most a sixteenth of the
+    /// default network, but possibly all of a /20 or smaller. `docs/security.md` says why there is
+    /// no limit per node.
     public boolean admits(Claim claim) {
         return prefix.contains(claim.prefix()) && claim.prefix().length() >= blockLength();
     }
@@ -87,7 +88,8 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         return new ContainerNetwork(this, 0);
     }
 
-    /// Where the isolated networks are: the last quarter. Null if flat, or too small for any.
+    /// The range reserved for isolated networks: the last quarter of the overlay. Null if the
+    /// overlay is flat, or too small for isolated networks.
     public @Nullable IpPrefix separate() {
         if (flat || prefix.length() > MAX_LENGTH - ISOLATED_BITS) {
             return null;
@@ -144,12 +146,13 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
                         + around(all.last());
     }
 
-    /// The length of the largest block.
+    /// The prefix length of the largest block.
     public int blockLength() {
         return blockLength(prefix.length());
     }
 
-    /// At least sixteen blocks fit into a network of that length, if it is large enough.
+    /// The prefix length of the largest block in a network with this prefix length. Blocks are
+    /// `/26`, or smaller so that sixteen fit into the network, but never smaller than `/30`.
     static int blockLength(int length) {
         return Math.min(MIN_BLOCK_LENGTH, Math.max(BLOCK_LENGTH, length + 4));
     }

@@ -13,7 +13,7 @@ import warren.net.WebSocketUrl;
 /// Keeps a node's own record within [NodeRecord#MAX_LENGTH]. A change that a user requests is
 /// checked with [#excess] first. A change that cannot be refused goes through [#trim].
 public final class RecordBudget {
-    /// How a user makes room.
+    /// The hint that tells a user how to make room in the record.
     public static final String REMEDY =
             "detach containers with fixed addresses, remove a trusted subnet, or set fewer"
                     + " or shorter names with `warren endpoint --set`";

@@ -7,15 +7,17 @@ import org.jspecify.annotations.Nullable;
 /// if the record would be stored; a record that is older or already held costs nothing. Not final,
 /// so that simulated nodes can share parsed and verified records.
 public class RecordJudge {
-    /// Somewhat more than the largest cluster that Warren is tested with: 8 MiB of records.
+    /// The most records stored. Somewhat more than the largest cluster that Warren is tested with:
+    /// 8 MiB of records.
     public static final int MAX_RECORDS = 8192;
 
     public enum Offer {
-        /// Verified, and newer than the held one or of an unknown node.
+        /// The record is verified, and is either newer than the stored record or the first of
+        /// its node.
         TAKEN,
-        /// Identical to the held one.
+        /// Identical to the stored record.
         SAME,
-        /// Older than the held one.
+        /// Older than the stored record.
         OLDER,
         BAD_SIGNATURE,
         /// Another identity has this node id, and with it the node address.
@@ -37,7 +39,7 @@ public class RecordJudge {
         return NodeRecord.parse(bytes);
     }
 
-    /// Takes half a millisecond.
+    /// Verifies the record's signature, which takes half a millisecond.
     public boolean isGenuine(NodeRecord record) {
         return record.isSignedFor(cluster);
     }
@@ -47,7 +49,7 @@ public class RecordJudge {
         return NamePage.parse(bytes);
     }
 
-    /// Takes half a millisecond.
+    /// Verifies the page's signature, which takes half a millisecond.
     public boolean isGenuine(NamePage page, IdentityKey author) {
         return page.isSignedBy(author, cluster);
     }

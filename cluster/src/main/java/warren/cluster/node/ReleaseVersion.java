@@ -20,7 +20,8 @@ final class ReleaseVersion {
 
     private ReleaseVersion() {}
 
-    /// Null if invalid. The record stays valid, as it does on nodes that skip the field.
+    /// Null if the bytes are not a valid version string. The record itself stays valid, as it does
+    /// on older nodes that skip the field.
     static @Nullable String decode(byte[] bytes) {
         String text = new String(bytes, US_ASCII);
         return VALID.matcher(text).matches() ? text : null;

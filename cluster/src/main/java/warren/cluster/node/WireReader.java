@@ -56,7 +56,8 @@ public final class WireReader {
         return number(8);
     }
 
-    /// Also fails if the number is not in its shortest form, or has more than 63 bits.
+    /// Reads what [WireWriter#varint] wrote. Fails if the number is truncated, is not in its
+    /// shortest form, or has more than 63 bits.
     public long varint() {
         long value = 0;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -73,7 +74,8 @@ public final class WireReader {
         return 0;
     }
 
-    /// Ten bytes; zeros if there are fewer.
+    /// Reads a node id of ten bytes. If fewer remain, the reader fails and the result
+    /// is meaningless.
     public NodeId id() {
         int high = u16();
         return new NodeId(high, u64());

@@ -13,8 +13,8 @@ import warren.cluster.node.WireWriter;
 import warren.cluster.node.WireguardKeys;
 import warren.wireguard.ChaCha20Poly1305;
 
-/// Carries a node's record to a peer outside the tunnel, which stops working when they disagree on
-/// a key.
+/// Carries a node's record to a peer outside the tunnel. The tunnel cannot carry the record while
+/// the two nodes disagree on a WireGuard key.
 ///
 /// ```
 /// probe magic (4) | 3 (1) | sender alias (8) | recipient alias (8) | nonce (24) | sealed body
@@ -56,8 +56,8 @@ public record KeyNotice(boolean request, long held, NodeRecord record) {
         return new WireReader(LabelledHash.of(8, "warren key notice digest", all.toBytes())).u64();
     }
 
-    /// The key of a pair's notices; the caller wipes it. It depends only on their identities, so no
-    /// rotation changes it.
+    /// The key that encrypts notices between two nodes; the caller wipes it. The key depends only
+    /// on the nodes' identities, so no rotation changes it.
     public static byte[] pairKey(Identity self, NodeRecord peer) {
         byte[] shared = self.agree(peer.agreementKey());
         try {

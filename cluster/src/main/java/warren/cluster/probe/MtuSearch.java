@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 /// Finds the MTU of one path and follows its changes. Chooses the sizes of probes, and is told
 /// which of them were answered. A size is that of the whole IP packet.
 ///
-/// Probes are sent in rounds. Each round ends with the smallest possible probe. If that one is
-/// answered and a larger one is not, the larger one did not fit. If nothing is answered, nothing is
-/// learnt. So a slow or broken path, or a busy peer, is not mistaken for a small MTU.
+/// Probes are sent in rounds. Each round ends with the smallest possible probe. If the smallest
+/// probe is answered and a larger probe is not, the larger probe exceeded the path MTU. If nothing
+/// is answered, nothing is learnt. So a slow or broken path, or a busy peer, is not mistaken for a
+/// small MTU.
 public final class MtuSearch {
-    /// Every IPv6 path carries this: RFC 8200 section 5. Smaller MTUs are not searched for.
+    /// Every IPv6 path carries packets of this size: RFC 8200 section 5. Smaller MTUs are not
+    /// searched for.
     static final int MIN_MTU = 1280;
 
     /// The size that stands for the smallest possible probe.
@@ -30,7 +32,8 @@ public final class MtuSearch {
     /// lost, this happens by chance every few hours; the search then finds the same size again.
     private static final int MAX_LOSSES = 3;
 
-    /// How long to wait for the reply to the smallest probe, and after it for the others.
+    /// How long to wait for the reply to the smallest probe. Once that reply has arrived, the
+    /// larger probes have [#GRACE_NANOS] left to be answered.
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -41,7 +44,8 @@ public final class MtuSearch {
     private int ceiling;
     private int mtu;
 
-    /// `low` fits and `high` does not. A search goes on until nothing is left between them.
+    /// The bounds of the search: a packet of size `low` fits the path, and a packet of size `high`
+    /// does not. The search ends when no size lies between the bounds.
     private int low;
     private int high;
 
@@ -96,7 +100,7 @@ public final class MtuSearch {
     /// Returns the sizes to probe now, in this order. There are none before [#dueNanos], nor when
     /// the MTU has just been found or confirmed.
     ///
-    /// @param pauseNanos the time until it is confirmed again
+    /// @param pauseNanos the time until the MTU is confirmed again
     public List<Integer> next(long nowNanos, long pauseNanos) {
         if (dueNanos - nowNanos > 0) {
             return List.of();

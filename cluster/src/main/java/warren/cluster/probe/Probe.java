@@ -20,7 +20,8 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
     /// request.
     public static final int LENGTH = 57;
 
-    /// The first four bytes. WireGuard ignores such datagrams: its own begin with 1 to 4.
+    /// The first four bytes. WireGuard ignores such datagrams: its own messages begin with a type
+    /// byte of 1 to 4.
     public static final int MAGIC = 0x5a577270;
 
     private static final int MAC_LENGTH = 16;
@@ -49,8 +50,8 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
         return seen == null ? Arrays.copyOf(out.toBytes(), size) : out.toBytes();
     }
 
-    /// Returns the tag of the alleged sender, see [ProbeKey#peerTag]. For any other datagram, the
-    /// result is arbitrary.
+    /// Returns the tag of the alleged sender, see [ProbeKey#peerTag]. If the datagram is not a
+    /// probe, the result is arbitrary.
     public static long tag(byte[] datagram) {
         return new WireReader(datagram, Math.min(7, datagram.length), datagram.length).u64();
     }
@@ -73,7 +74,7 @@ public record Probe(int size, long counter, @Nullable Endpoint seen) {
         return head == null ? null : read(head, key);
     }
 
-    /// The same for a datagram's [head][#head].
+    /// Like [#open], for the bytes that [#head] returned.
     public static @Nullable Probe read(byte[] head, ProbeKey key) {
         WireReader in = new WireReader(head);
         int magic = in.u32();

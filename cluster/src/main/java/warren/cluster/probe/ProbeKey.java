@@ -37,8 +37,8 @@ public final class ProbeKey implements Destroyable {
         this.peerTag = tag(peer);
     }
 
-    /// Takes a tenth of a millisecond. Returns null for a public key of small order, with which
-    /// anyone could derive the result.
+    /// Derives the key shared with `peer`, which takes a tenth of a millisecond. Returns null for a
+    /// public key of small order, with which anyone could derive the result.
     public static @Nullable ProbeKey derive(PrivateKey secret, PublicKey own, PublicKey peer) {
         byte[] mine = secret.toBytes();
         byte[] shared = new byte[X25519.LENGTH];

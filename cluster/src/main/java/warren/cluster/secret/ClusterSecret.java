@@ -19,7 +19,7 @@ public final class ClusterSecret implements Destroyable {
     private final int tag;
 
     /// @param number 1 for the first secret of a cluster, one more with each rotation
-    /// @param bytes 32 bytes, copied; the caller wipes its own
+    /// @param bytes 32 bytes, copied; the caller wipes its own array
     public ClusterSecret(int number, byte[] bytes) {
         if (number < 1) {
             throw new IllegalArgumentException(

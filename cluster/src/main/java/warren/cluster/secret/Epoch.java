@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
-/// A secret and the statement that made it valid. Immutable, except that the owner may wipe the
-/// secret.
+/// A secret and the signed [Rotation] that introduced it. Immutable, except that the owner may wipe
+/// the secret.
 ///
-/// @param rotation null for the first secret of a cluster, and for one from a token until the
-///     cluster has answered
+/// @param rotation null for the first secret of a cluster, and for a secret from a join token until
+///     the cluster has answered
 public record Epoch(ClusterSecret secret, @Nullable Rotation rotation) {
     public Epoch {
         if (rotation != null && !rotation.isOf(secret)) {
@@ -37,7 +37,8 @@ public record Epoch(ClusterSecret secret, @Nullable Rotation rotation) {
         out.u16(statement.length).put(statement);
     }
 
-    /// Null if there is none, or if secret and statement do not match.
+    /// Reads what [#write] wrote; null if the input is malformed, or if the rotation belongs to
+    /// another secret.
     public static @Nullable Epoch read(WireReader in) {
         int number = in.u32();
         byte[] bytes = in.take(ClusterSecret.LENGTH);

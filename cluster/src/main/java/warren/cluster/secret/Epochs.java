@@ -12,11 +12,12 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeId;
 
-/// The chain of secrets that a node holds, newest first. A statement links each to the one before
-/// it. Also decides which of two chains two nodes continue with. Immutable, except that the owner
-/// may wipe the secrets.
+/// The chain of secrets that a node holds, newest first. A signed [Rotation] links each secret to
+/// its predecessor. When two nodes hold different chains, [#choose] decides which chain they
+/// continue with. Immutable, except that the owner may wipe the secrets.
 public record Epochs(List<Epoch> held) {
-    /// The newest, and three before it for nodes that were down.
+    /// How many secrets a node keeps: the newest, and three older secrets with which nodes that
+    /// were down can still rejoin.
     public static final int KEPT = 4;
 
     /// What a node does after comparing its chain with another node's.
@@ -25,7 +26,7 @@ public record Epochs(List<Epoch> held) {
         SAME,
         /// Keep our own chain.
         OURS,
-        /// Adopt the other's chain, with its members and evictions.
+        /// Adopt the other node's chain, with its members and evictions.
         THEIRS,
         /// Generate one more secret: each chain evicts a node that the other does not.
         BOTH,
@@ -59,7 +60,8 @@ public record Epochs(List<Epoch> held) {
         return new Epochs(chain);
     }
 
-    /// Whether each secret follows the next by a statement that its author signed.
+    /// Whether each secret is linked to its predecessor by a validly signed rotation, and the chain
+    /// has at most [#KEPT] secrets.
     public boolean isSound(ClusterId cluster) {
         for (int i = 0; i + 1 < held.size(); i++) {
             Rotation rotation = held.get(i).rotation();
@@ -74,18 +76,19 @@ public record Epochs(List<Epoch> held) {
         return held.size() <= KEPT;
     }
 
-    /// Decides between this node's chain and another's. An evicted node may have misled the other:
-    /// it knows old secrets, including those of discarded rotations, and can list any members. So
-    /// we adopt a chain only on two conditions. First, members generated its secrets and decided
-    /// its evictions. Second, it evicts every node that our own chain evicts, without exception:
-    /// otherwise an evicted node could return by having its evictor evicted.
+    /// Decides between this node's chain and a peer's. The peer may have been misled by an evicted
+    /// node, which knows old secrets, including those of discarded rotations, and can list any
+    /// members. So we adopt a chain only on two conditions. First, members generated its secrets
+    /// and decided its evictions. Second, the chain evicts every node that our own chain evicts,
+    /// without exception: otherwise an evicted node could return by having its evictor evicted.
     ///
-    /// Evictions of one node by different authors are distinct. Otherwise an identity that an
-    /// evicted node forged could evict it too, and its chain would seem to contain our eviction.
-    /// Chains with different evictions are merged, for the members that both know.
+    /// Evictions of one node by different authors are distinct. Otherwise an evicted node could
+    /// forge an identity and have that identity sign a second eviction of the node, and the
+    /// resulting chain would seem to contain our eviction. Chains with different evictions are
+    /// merged, for the members that both sides know.
     ///
     /// @param ours the members, according to this node
-    /// @param others the members, according to the other
+    /// @param others the members, according to the peer
     /// @param earlier the nodes that were evicted before the chains diverged: to evict them again
     ///     changes nothing
     public Choice choose(
@@ -125,9 +128,10 @@ public record Epochs(List<Epoch> held) {
         if (oursAcceptable && theirsAcceptable) {
             return Choice.BOTH;
         }
-        // One side rejects a secret that an evicted node generated, so the other generates the next
-        // secret. Its list of members will replace the other's, and an evicted node may have
-        // changed it.
+        // If one side rejects the other's chain because an evicted node generated one of its
+        // secrets, the side with the acceptable chain generates the next secret. That side's member
+        // list will replace the other side's, and an evicted node may have tampered with it. So
+        // both lists must agree, apart from evicted nodes.
         Set<NodeId> evicted = new HashSet<>(earlier);
         ourEvictions.forEach(eviction -> evicted.add(eviction.evicted()));
         theirEvictions.forEach(eviction -> evicted.add(eviction.evicted()));
@@ -149,7 +153,7 @@ public record Epochs(List<Epoch> held) {
         return steps.stream().allMatch(step -> members.contains(step.author()));
     }
 
-    /// Whether members decided the evictions that are not known yet.
+    /// Whether the author of every eviction that is not in `known` is one of `members`.
     private static boolean isDecidedBy(
             Set<IdentityKey> members, Set<Eviction> evictions, Set<Eviction> known) {
         return evictions.stream()
@@ -157,7 +161,7 @@ public record Epochs(List<Epoch> held) {
                 .allMatch(eviction -> members.contains(eviction.author()));
     }
 
-    /// The statements made since the newest secret that `other` holds too, newest first.
+    /// The rotations made since the newest secret that `other` holds too, newest first.
     public List<Rotation> since(Epochs other) {
         List<ClusterSecret> common = other.secrets();
         return held.stream()

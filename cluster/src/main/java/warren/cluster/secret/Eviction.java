@@ -19,9 +19,9 @@ import warren.cluster.node.WireWriter;
 /// evicted node's id (10) | length (1) | name | author's identity (32) | signature (64)
 /// ```
 ///
-/// A node that merges two chains with a new secret copies the evictions of both. Because of the
-/// signatures, it does not have to vouch for what others decided. Reading does not check them;
-/// [#isSignedFor] does.
+/// A node that merges two chains with a new secret copies the evictions of both. Each eviction
+/// keeps its author's signature, so the merging node does not have to vouch for other members'
+/// decisions. [#read] does not check the signature; [#isSignedFor] does.
 public final class Eviction {
     static final int MAX_LENGTH =
             NodeId.LENGTH
@@ -67,7 +67,7 @@ public final class Eviction {
         out.put(signature);
     }
 
-    /// Takes half a millisecond.
+    /// Verifies the author's signature, which takes half a millisecond.
     boolean isSignedFor(ClusterId cluster) {
         return author.verify(signed(evicted, name, author, cluster), signature);
     }

@@ -34,7 +34,7 @@ public final class PairKeys implements Destroyable {
         this.gossipKey = gossipKey;
     }
 
-    /// Takes a tenth of a millisecond.
+    /// Derives the keys that `self` shares with `other`, which takes a tenth of a millisecond.
     public static PairKeys derive(ClusterSecret secret, Identity self, NodeRecord other) {
         IdentityKey one = self.key();
         IdentityKey two = other.identity();

@@ -15,14 +15,14 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
 /// The statement that a new secret follows another, and which nodes were evicted with it. The node
-/// that generated the secret signs it. It names the secret by a hash, so it is not secret itself.
-/// Immutable.
+/// that generated the secret signs the statement. The statement contains only a hash of the secret,
+/// so it is not confidential. Immutable.
 ///
 /// ```
 /// number (4) | follows (4) | commitment (32) | author's identity (32) | evicted … | signature (64)
 /// ```
 ///
-/// `follows` is the tag of the secret that it replaces. Parsing does not check signatures;
+/// `follows` is the tag of the secret that is replaced. Parsing does not check signatures;
 /// [#isSignedFor] does.
 public final class Rotation {
     /// The most nodes that one rotation evicts.
@@ -54,7 +54,7 @@ public final class Rotation {
     }
 
     /// @param follows the secret that `secret` replaces
-    /// @param evictions the nodes that do not get it
+    /// @param evictions the nodes that do not get the new secret
     public static Rotation sign(
             ClusterSecret secret,
             ClusterSecret follows,
@@ -88,7 +88,8 @@ public final class Rotation {
         return new WireReader(bytes, 0, bytes.length - IdentityKey.SIGNATURE_LENGTH);
     }
 
-    /// Takes half a millisecond, and as much for each eviction.
+    /// Verifies the signatures of the rotation and of its evictions. Each signature takes half
+    /// a millisecond.
     boolean isSignedFor(ClusterId cluster) {
         int end = bytes.length - IdentityKey.SIGNATURE_LENGTH;
         return author.verify(
@@ -123,7 +124,8 @@ public final class Rotation {
         return evictions.stream().anyMatch(eviction -> eviction.evicted().equals(id));
     }
 
-    /// An order on which all nodes agree, for two rotations that follow the same secret.
+    /// Breaks the tie between two rotations that follow the same secret, in the same way on
+    /// all nodes.
     boolean isGreaterThan(Rotation other) {
         return Arrays.compareUnsigned(commitment, other.commitment) > 0;
     }

@@ -20,14 +20,16 @@ public final class SecretSchedule {
     /// How often to call [#advance] while a rotation is due.
     public static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Long enough for a secret to spread. It does not divide a minute, so that different intervals
-    /// rarely make turns coincide.
+    /// The time between two nodes' turns: long enough for a new secret to spread. It is not
+    /// a divisor of a minute, so that turns rarely coincide on nodes with different
+    /// rotation intervals.
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(11);
 
     /// The time for member lists to converge after a start or a partition.
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /// A longer gap between calls does not count as waiting: a stalled node's view is stale.
+    /// The most waiting time that one call of [#advance] can add. After a longer gap between calls,
+    /// the node has stalled and its view of the cluster is stale.
     private static final long MAX_STEP_NANOS = 5 * TICK_NANOS;
 
     private static final int MAX_NAMES = 3;
@@ -72,7 +74,8 @@ public final class SecretSchedule {
             adoptedNanos = nowNanos;
         }
         List<Member> listed = members.stream().filter(it -> it.state().isListed()).toList();
-        // Suspicion only pauses the turns: in a large cluster, resets could postpone them forever.
+        // A dead or missing member restarts the wait. A suspect member only pauses it: suspicions
+        // are frequent in a large cluster, so restarts could postpone the rotation indefinitely.
         if (!missing.isEmpty() || listed.stream().anyMatch(it -> it.state() == MemberState.DEAD)) {
             settledNanos = nowNanos + SETTLE_NANOS;
         }

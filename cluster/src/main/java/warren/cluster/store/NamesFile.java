@@ -7,7 +7,7 @@ import warren.cluster.node.NamePage;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
-/// The file that caches name pages across restarts: each page follows its 16-bit length.
+/// The file that caches name pages across restarts: each page is preceded by its 16-bit length.
 public final class NamesFile {
     private static final int KIND = 'n';
     private static final String WHAT = "names file";

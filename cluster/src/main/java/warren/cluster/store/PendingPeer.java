@@ -10,9 +10,9 @@ import warren.net.IpPrefix;
 /// A member that is known only from format 1 state. Its old record cannot be converted, because
 /// only the member itself can sign a new one.
 ///
-/// @param joinAddresses where it accepts join exchanges
-/// @param claims the overlay addresses that it owned
-/// @param vouched whether it may get the newest secret by proving an older one
+/// @param joinAddresses where the member accepts join exchanges
+/// @param claims the overlay addresses that the member owned
+/// @param vouched whether the member may get the newest secret by proving an older one
 public record PendingPeer(
         IdentityKey identity,
         String name,

@@ -80,8 +80,8 @@ public final class StateFiles {
         return seal(SECRETS, out);
     }
 
-    /// @param cluster that the secrets belong to
-    /// @param epochs held, newest first
+    /// @param cluster the cluster that the secrets belong to
+    /// @param epochs the secrets held, newest first
     /// @param evictions all evicted nodes
     public record SecretsFile(ClusterId cluster, List<Epoch> epochs, List<Eviction> evictions) {
         public SecretsFile {
@@ -189,7 +189,7 @@ public final class StateFiles {
         return nodes;
     }
 
-    /// Makes a file of a body, and wipes the body.
+    /// Returns a file's bytes: the header, `body` and the checksum. Wipes `body`.
     public static byte[] seal(int kind, WireWriter body) {
         byte[] content = body.toBytes();
         WireWriter out = new WireWriter().put(MAGIC).u8(kind).u8(VERSION).put(content);

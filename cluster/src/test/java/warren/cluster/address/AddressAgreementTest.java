@@ -76,8 +76,8 @@ final class AddressAgreementTest {
             }
         }
 
-        /// Each container either gets the packets for its address, or is reported with the node
-        /// that does.
+        /// Checks that each container either gets the packets for its address, or has a reported
+        /// conflict that names the node which gets them.
         List<IpAddress> resolve() {
             Map<String, NodeId> winners = new HashMap<>();
             plan.resolve(view.values(), nowNanos)

@@ -208,8 +208,8 @@ final class AddressPlanTest {
         assertEquals(mine, small.allocations().get("a"));
     }
 
-    /// The claimer chooses its counter. Nothing distinguishes a lie from the other side of a
-    /// partition.
+    /// A node chooses the Lamport counter of its own claim. A backdated claim looks the same as an
+    /// honest claim from the other side of a partition.
     @Test
     void aBackdatedClaimTakesTheBlockButNotTheAddressesInUse() {
         Claim earlier = Nodes.claim("10.100.200.0/26", 7);

@@ -207,7 +207,7 @@ final class AddressSimulationTest {
     }
 
     /// Checks that exactly one established claim decides for every address in use, and that the
-    /// user made it.
+    /// claim belongs to the node that uses the address.
     private void assertOwnersAreClear(long seed) {
         for (Addresses each : all) {
             for (IpAddress address : each.plan.allocations().values()) {

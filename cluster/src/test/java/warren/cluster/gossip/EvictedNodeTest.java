@@ -70,7 +70,7 @@ final class EvictedNodeTest {
         private final List<MemoryNode> forgedNodes = new ArrayList<>();
         private final List<byte[]> captured = new ArrayList<>();
 
-        /// Every chain of secrets that it held, or received from another node.
+        /// Every chain of secrets that the evicted node held, or received from another node.
         private final List<List<Epoch>> chains = new ArrayList<>();
 
         /// Members that the evicted node can reach before they hear of the eviction.
@@ -89,9 +89,8 @@ final class EvictedNodeTest {
         private final Set<ClusterSecret> secrets = new HashSet<>();
 
         Run(long seed) {
-            random =
-                    new Random(-seed); // not the cluster's, or it would guess the secrets generated
-            // there
+            // With the cluster's own seed, the evicted node would guess the members' secrets.
+            random = new Random(-seed);
             cluster = new MemoryCluster(seed);
             cluster.form(3 + random.nextInt(5));
             cluster.runUntilTrue(60 * SECOND, cluster::allAgree);
@@ -247,7 +246,8 @@ final class EvictedNodeTest {
             }
         }
 
-        /// Sends any answer to a member that asks it; the exchange needs a common secret.
+        /// Gives a member an arbitrary join response from the hostile node. As in a real exchange,
+        /// the two must share a secret.
         private void answer(MemoryNode hostile, MemoryNode target) {
             List<Epoch> chain = any(chains);
             if (!cluster.isConnected(hostile, target)
@@ -290,7 +290,7 @@ final class EvictedNodeTest {
                     .seal(to, self, 1 + random.nextInt(8), random.nextInt(9), body);
         }
 
-        /// Keeps datagrams that it was sent: some may be valid elsewhere.
+        /// Keeps datagrams addressed to the evicted node: some may be valid elsewhere.
         private void capture() {
             MemoryNode from = any(members);
             if (from.isRunning()) {

@@ -45,8 +45,9 @@ final class GossipSimulationTest {
         await(cluster, 10, "crash known");
     }
 
-    /// No node may miss all rumours of a joining node, nor send it anything before its tunnel
-    /// exists. Either costs WireGuard's five seconds.
+    /// No node may miss all rumours of a joining node, nor send it anything before its
+    /// tunnel exists. Either fault would delay the join by five seconds, WireGuard's
+    /// handshake retry interval.
     @ParameterizedTest
     @ValueSource(longs = {9, 13, 18, 19})
     void joinSpreadsToTenNodesWithinASecond(long seed) {
@@ -104,7 +105,8 @@ final class GossipSimulationTest {
                     assertEquals(MemberState.DEAD, node.stateOf(other), cluster::explain);
                 }
             }
-            // Only a roll call would raise it: some node mistook the partition's start for its end.
+            // Only a roll call would raise the incarnation. That would mean that some node mistook
+            // the start of the partition for its end.
             int incarnation = node.gossip().known().getFirst().incarnation();
             assertEquals(1, incarnation, () -> node + ":\n" + cluster.explain());
         }
@@ -235,7 +237,7 @@ final class GossipSimulationTest {
         await(cluster, 10, "back");
     }
 
-    /// The node has not restarted: only its answer is new.
+    /// The forgotten node has not restarted, so it returns by refuting, without a new record.
     @Test
     void nodeForgottenDuringAPartitionReturns() {
         MemoryCluster cluster = formed(10, 73);
@@ -289,7 +291,7 @@ final class GossipSimulationTest {
         assertEquals(1, lone.recoveries(), cluster::explain);
     }
 
-    /// The whole cluster may be starting.
+    /// A node that hears no peer after its start waits, because the whole cluster may be starting.
     @Test
     void startingNodeDelaysRecoveryFifteenSeconds() {
         MemoryCluster cluster = formed(2, 8);

@@ -40,7 +40,7 @@ final class HostileMemberTest {
     private final MemoryNode victim;
     private final GossipSeal seal;
 
-    /// An entry keeps the keys derived for it.
+    /// Reused because each entry caches the pair keys derived for its node.
     private final Map<NodeRecord, MemberEntry> receivers = new HashMap<>();
 
     HostileMemberTest() {
@@ -235,7 +235,8 @@ final class HostileMemberTest {
         assertEquals(before + 1, other.gossip().known().getFirst().incarnation());
     }
 
-    /// Half a millisecond each: 1024 at once, and then fifty a second.
+    /// A verification takes half a millisecond. One peer may cause a burst of 1024, and then fifty
+    /// a second.
     @Test
     void signatureVerificationsAreRateLimited() {
         MemoryNode other = honest().getFirst();
@@ -265,8 +266,8 @@ final class HostileMemberTest {
         assertNull(gossip.member(made.id()));
     }
 
-    /// It claims the whole network, in one record after the other. All others keep their addresses
-    /// and go on giving out new ones.
+    /// The hostile member claims the whole network, in one record after the other. All others keep
+    /// their addresses and go on giving out new ones.
     @Test
     void claimingTheWholeNetworkTakesNoAddressInUse() {
         for (String whole : List.of("10.100.0.0/16", "10.0.0.0/8", "0.0.0.0/0", "10.100.0.0/25")) {

@@ -39,9 +39,9 @@ final class InventedIdentityTest {
         return cluster;
     }
 
-    /// The evicted node has its forged identity evict it too, and replays an old eviction. So the
-    /// chain of the member that it misled seems to cover that of the others, with a list of its
-    /// own.
+    /// The evicted node has its forged identity sign a second eviction of the node, and replays an
+    /// old eviction. So the misled member's chain seems to contain all evictions of the other
+    /// members, but comes with a different member list.
     @Test
     void forgedIdentityThatEvictsItsCreatorStaysOut() {
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -109,8 +109,9 @@ final class InventedIdentityTest {
         }
     }
 
-    /// The evicted node kept a member's secret that was discarded. With it, it gives a member that
-    /// was down a list without the winner, and with its forged identity.
+    /// The evicted node kept a member's secret that lost to a concurrent rotation. It offers that
+    /// secret to a member that was down, with a member list that includes a forged identity and
+    /// omits the author of the winning secret.
     @Test
     void discardedSecretAdmitsNoNode() {
         MemoryCluster cluster = formed(8, 1);

@@ -449,7 +449,8 @@ public final class MemoryNode {
         return other.isRunning() ? alive.get(other.index) : gone.get(other.index);
     }
 
-    /// Removes every view from or of this node from the count, or adds it.
+    /// Adds the wrong views held by or about this node to the cluster's count of disagreements, or
+    /// subtracts them if `into` is false.
     private void updateViews(boolean into) {
         for (MemoryNode other : cluster.nodes()) {
             if (other != this && other.isRunning() && !other.isRightAbout(this)) {

@@ -74,7 +74,7 @@ final class NamesSimulationTest {
         busy.name(names);
         await(cluster, 3, busy, names);
 
-        // Another name costs one page, not all.
+        // Changing one name resends only its page.
         long before = cluster.sentBytes();
         names.set(0, "new");
         busy.name(names);
@@ -110,7 +110,7 @@ final class NamesSimulationTest {
         node.start();
         node.name(List.of("web"));
         await(cluster, 5, node, List.of("web"));
-        // and it learns what others have
+        // The node also learns the names of other nodes.
         MemoryNode other = cluster.nodes().get(5);
         other.name(List.of("db"));
         await(cluster, 3, other, List.of("db"));

@@ -66,7 +66,8 @@ final class RotationSimulationTest {
         }
     }
 
-    /// Three parts evict a node of another part each. Then they meet in any order.
+    /// The cluster splits into three partitions, and each evicts a node of another partition. Then
+    /// the partitions reconnect in any order.
     @Test
     void partitionsMayHealInAnyOrder() {
         for (int seed = 60; seed < 66; seed++) {
@@ -88,7 +89,8 @@ final class RotationSimulationTest {
         }
     }
 
-    /// Only the member that admitted it has its record when another node generates the secret.
+    /// When another node generates the secret, the joining node is known only to the member that
+    /// admitted it.
     @Test
     void aNodeThatJoinsDuringARotationStays() {
         MemoryCluster cluster = formed(6, 20);
@@ -101,7 +103,7 @@ final class RotationSimulationTest {
         assertEquals(6, joiner.gossip().members().size());
     }
 
-    /// A member that was down admitted it, with a token from before the rotation.
+    /// A member that missed the rotation admits a node with a token from before the rotation.
     @Test
     void nodeAdmittedWithAnOldTokenIsDropped() {
         MemoryCluster cluster = formed(6, 21);
@@ -247,8 +249,8 @@ final class RotationSimulationTest {
         assertNull(away.stateOf(out), cluster::trace);
     }
 
-    /// The evicted node meets a member that was down, alone, and rotates three times for it. Then
-    /// the others appear.
+    /// A member that was down can reach only the evicted node, which rotates the secret three
+    /// times. Then the other members become reachable.
     @Test
     void misledMemberRejoinsWithItsOlderSecret() {
         MemoryCluster cluster = formed(8, 13);
@@ -393,7 +395,7 @@ final class RotationSimulationTest {
         }
     }
 
-    /// It answers at a member's address, with a token that leaked.
+    /// A node with a leaked token answers at a member's address.
     @Test
     void secretFromAnUnknownNodeIsRejected() {
         MemoryCluster cluster = formed(4, 27);
@@ -451,7 +453,8 @@ final class RotationSimulationTest {
         }
     }
 
-    /// The node cannot know whether the evictor is a member: it joined meanwhile.
+    /// A node that was away cannot know whether the evictor is a member, because the evictor joined
+    /// during its absence.
     @Test
     void evictionByAnUnknownMemberIsReportedAsASplit() {
         MemoryCluster cluster = formed(6, 26);
@@ -469,8 +472,8 @@ final class RotationSimulationTest {
         assertApart(cluster, cluster.nodes().get(1), List.of(5));
     }
 
-    /// It shows a member that was down a secret of its own, which evicts the evictor, together with
-    /// an eviction that all know. The member merges both chains and signs.
+    /// A member that can reach only the evicted node has not heard of the eviction, and evicts the
+    /// evictor. The first eviction must still hold after the partition heals.
     @Test
     void aMisledMemberCannotBringBackAnEvictedNode() {
         MemoryCluster cluster = formed(8, 25);

@@ -31,7 +31,7 @@ final class EntryPointFormatTest {
     }
 
     @Test
-    void aRecordEndsInField26() {
+    void encodesEntryPointUrlAsLastField() {
         byte[] bytes = sign(List.of()).toBytes();
         String field = "\32\0\341" + LONGEST;
         assertEquals(

@@ -94,7 +94,8 @@ final class EpochsTest {
         assertEquals(Choice.APART, members.choose(first.rotate(C, 8, A, D)));
     }
 
-    /// An identity that D forged could evict D too, to pass for a chain that covers ours.
+    /// An identity that D forged could evict D too, so that its chain seems to contain our eviction
+    /// of D.
     @Test
     void anotherEvictionOfTheSameNodeDoesNotCoverOurs() {
         Side members = first.rotate(A, 7, D);
@@ -143,7 +144,8 @@ final class EpochsTest {
         assertEquals(Choice.OURS, joined.choose(other));
     }
 
-    /// D is evicted. B was down, met D first, and merged its own eviction of E with that of A by D.
+    /// D is evicted. B was down, met D first, and merged its own eviction of E with D's eviction
+    /// of A.
     @Test
     void forwardingAnEvictionDoesNotAuthoriseIt() {
         Side members = first.rotate(C, 7, D);
@@ -155,8 +157,9 @@ final class EpochsTest {
         assertEquals(Choice.APART, members.choose(again), "also when forwarded");
     }
 
-    /// B generated a secret during a partition, and it lost to one of D. Then D was evicted. It
-    /// returns with the secret of B and a list without itself or the evictor.
+    /// B and D each generated a secret during a partition, and D's secret won when the partition
+    /// healed. Then A evicted D. D returns with B's discarded secret and a member list that may
+    /// omit D itself, or both D and A.
     @Test
     void discardedSecretDoesNotUndoAnEviction() {
         Side members = first.rotate(D, 7).rotate(A, 8, D);
@@ -180,7 +183,7 @@ final class EpochsTest {
         assertEquals(Choice.APART, other.choose(one));
     }
 
-    /// D does not know yet that it is evicted, and merges its chain with that of a third part.
+    /// D does not know yet that it is evicted, and merges its chain with that of a third partition.
     @Test
     void membersEvictionsSurviveARotationByAnEvictedNode() {
         Side members = first.rotate(A, 7, D);
