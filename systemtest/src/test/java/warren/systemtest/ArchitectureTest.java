@@ -50,33 +50,34 @@ final class ArchitectureTest {
             cluster.address may use node store
             cluster.network may use node store
             cluster.gossip may use node secret join network
-            agent.problem may use
-            agent.config may use
             agent.api may use
-            agent.store may use problem
+            agent.config may use
+            agent.problem may use
             agent.kernel may use problem
             agent.process may use problem
-            agent.firewall may use problem kernel process
+            agent.store may use problem
             agent.fastpath may use kernel
+            agent.firewall may use problem kernel process
             agent.container may use problem kernel store
+            agent.tunnel may use problem kernel process store
             agent.device may use problem kernel store container
-            agent.tunnel may use problem process kernel store
-            agent.migration may use store container
             agent.dns may use problem kernel firewall container
-            agent.port may use problem config kernel dns host
-            agent.host may use dns process kernel firewall fastpath container tunnel
+            agent.migration may use store container
+            agent.host may use kernel process fastpath firewall container tunnel dns
             agent.member may use problem store host
-            agent.invitation may use problem api host store member
+            agent.port may use config problem kernel dns host
+            agent.invitation may use api problem store host member
             agent.map may use kernel container device member
-            agent.peer may use problem host kernel firewall tunnel map
-            agent.websocket may use problem config store host kernel member peer
-            agent.names may use problem config dns host kernel container device member map
-            agent.access may use problem store host firewall container map names
-            agent.reconcile may use problem config store host port kernel firewall fastpath container device tunnel member map peer names access
-            agent.cni may use problem api store kernel container tunnel names reconcile
-            agent.engine may use problem api member store host kernel firewall container reconcile
-            agent.diagnostics may use problem host kernel firewall container device tunnel member map peer websocket names access
-            agent.metrics may use problem api host kernel firewall container device tunnel member map peer names diagnostics""";
+            agent.feature may use config kernel store firewall host member map
+            agent.names may use config problem kernel container device dns host member map
+            agent.peer may use problem kernel firewall tunnel host map
+            agent.access may use problem store firewall container host map names
+            agent.websocket may use config problem kernel store host member peer
+            agent.reconcile may use config problem kernel store fastpath firewall container tunnel device host member port map feature names peer access
+            agent.diagnostics may use problem kernel firewall container device host member map names peer access websocket
+            agent.cni may use api problem kernel store container tunnel names reconcile
+            agent.engine may use api problem kernel store firewall container host member reconcile
+            agent.metrics may use api problem kernel firewall container device host member map names diagnostics""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");
@@ -183,7 +184,8 @@ final class ArchitectureTest {
                                     String name = used.getPackageName();
                                     return name.startsWith("warren." + module)
                                             && !name.equals("warren." + halves[0])
-                                            && !allowed.contains(name.replaceAll(".*[.]", ""));
+                                            && !allowed.contains(
+                                                    name.replace("warren." + module + ".", ""));
                                 }
                             })
                     .because(line)

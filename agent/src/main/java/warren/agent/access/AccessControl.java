@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -13,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.ContainerNames;
-import warren.agent.host.Loop;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.ClientNames;
 import warren.agent.store.NodeFiles;
@@ -42,6 +42,9 @@ public final class AccessControl {
     /// The map that the tunnel has; null while that is unknown.
     private @Nullable NetworkMap routed;
 
+    /// The map for which the ruleset is loaded; null before the first pass.
+    private @Nullable NetworkMap loaded;
+
     private volatile Admissions inForce = Admissions.NONE;
     private int loads;
 
@@ -58,7 +61,7 @@ public final class AccessControl {
         this.held = new HeldGrants(new GrantsFile(backup.directory(), HELD, self));
     }
 
-    /// What the ruleset for this map has to admit. Cancels the grants that no longer apply.
+    /// What the ruleset for this map has to admit. Changes nothing.
     public Admissions plan(NetworkMap map) {
         OverlayNetwork overlay = map.cluster().network();
         Set<Client> listed = Client.listedIn(map).keySet();
@@ -66,7 +69,7 @@ public final class AccessControl {
                 (listed.isEmpty() && issued.isEmpty()) ? Set.of() : ClientNames.of(map.local());
         Set<IpAddress> here = addressesInUse(map);
         Map<NodeId, Set<NamedAddress>> remote =
-                held.retain(
+                held.select(
                         (issuer, grant) ->
                                 listed.contains(Client.of(grant, overlay))
                                         && issuer.equals(map.owner(grant.address()))
@@ -89,13 +92,20 @@ public final class AccessControl {
         return member != null && member.record().supports(Capability.ACCESS_RULES);
     }
 
-    /// Notes that the ruleset has the result of the last [#plan].
+    /// Cancels the held grants that a plan omits. They stay cancelled even if their address returns
+    /// to their issuer before the ruleset can be loaded.
+    public void cancelGrantsOutside(Admissions admissions) {
+        held.retain(admissions.grants());
+    }
+
+    /// Notes that the ruleset has the result of [#plan], and gives the cancelled grants back.
     public void loaded(Admissions admissions, NetworkMap map) throws IOException {
         Predicate<NodeId> gone =
                 id -> state(map, id) == MemberState.LEFT && routed != null && !isListed(routed, id);
         held.commit(gone);
         issued.discard(gone);
         inForce = admissions;
+        loaded = map;
         loads++;
     }
 
@@ -108,24 +118,22 @@ public final class AccessControl {
         return inForce;
     }
 
-    /// Applies a map to the tunnel, after the ruleset that it needs.
-    ///
-    /// @param requestPass runs if the ruleset has changed, or has to
-    public <T> T route(
-            NetworkMap map, Loop.Task loadRuleset, Loop.Work<T> applyToTunnel, Runnable requestPass)
-            throws IOException {
-        if (!plan(map).equals(inForce)) {
-            loadRuleset.run();
-            requestPass.run();
-        }
-        routed = null;
-        T result = applyToTunnel.run();
+    public NetworkMap loadedMap() {
+        return Objects.requireNonNull(loaded);
+    }
+
+    /// @param map the map that the tunnel now has; null while that is unknown
+    public void setRouted(@Nullable NetworkMap map) {
         routed = map;
-        // A quarantine ends once the tunnel no longer reaches its holder.
-        if (!inForce.filters().quarantined().isEmpty() && !plan(map).equals(inForce)) {
-            requestPass.run();
-        }
-        return result;
+    }
+
+    /// Whether the next plan lifts a quarantine, because the tunnel no longer reaches the node that
+    /// holds the stale grant.
+    public boolean mayEndQuarantine() {
+        List<IpAddress> quarantined = inForce.filters().quarantined();
+        return !quarantined.isEmpty()
+                && !addresses(stale(loadedMap(), ClientNames.of(loadedMap().local())))
+                        .containsAll(quarantined);
     }
 
     boolean isRouted() {

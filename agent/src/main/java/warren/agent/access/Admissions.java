@@ -25,10 +25,10 @@ import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
 /// Which addresses this node's rules admit, and which of its own may not send to other nodes.
-/// Immutable.
+/// An immutable function of the map and the grants.
 ///
-/// @param issuers the node of each admitted address that is not local
-public record Admissions(AccessFilters filters, Map<IpAddress, NodeId> issuers) {
+/// @param grants the admitted names on other nodes, by the node that issued their grants
+public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants) {
     static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of());
 
     /// @param local the names on this node that rules mention
@@ -65,11 +65,9 @@ public record Admissions(AccessFilters filters, Map<IpAddress, NodeId> issuers) 
                                 container.hostInterface(), container.address(), permits));
             }
         }
-        Map<IpAddress, NodeId> issuers = new TreeMap<>();
-        held.forEach((issuer, grants) -> grants.forEach(it -> issuers.put(it.address(), issuer)));
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
-        return new Admissions(new AccessFilters(targets, here, quarantined), issuers);
+        return new Admissions(new AccessFilters(targets, here, quarantined), held);
     }
 
     private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
@@ -123,6 +121,8 @@ public record Admissions(AccessFilters filters, Map<IpAddress, NodeId> issuers) 
     public List<NftRuleset.VxlanSender> restrict(
             List<NftRuleset.VxlanSender> senders, NetworkMap map) {
         List<NftRuleset.VxlanSender> restricted = new ArrayList<>(senders);
+        Map<IpAddress, NodeId> issuers = new TreeMap<>();
+        grants.forEach((issuer, names) -> names.forEach(it -> issuers.put(it.address(), issuer)));
         issuers.forEach(
                 (address, id) -> {
                     Member issuer = map.member(id);

@@ -58,10 +58,6 @@ public final class GrantExchange {
         this.random = random;
     }
 
-    public AccessControl access() {
-        return access;
-    }
-
     public void namesChanged() {
         surveyDue = true;
     }

@@ -4,6 +4,7 @@ package warren.agent.access;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,25 +41,27 @@ final class HeldGrants {
         return new TreeSet<>(sessions.keySet());
     }
 
-    /// Cancels the other grants, and returns the remaining ones by issuer.
-    Map<NodeId, Set<NamedAddress>> retain(BiPredicate<NodeId, NamedAddress> valid) {
-        sessions.forEach((issuer, session) -> session.retain(it -> valid.test(issuer, it)));
-        return admitted();
-    }
-
-    private Map<NodeId, Set<NamedAddress>> admitted() {
+    /// The grants that are valid, by issuer.
+    Map<NodeId, Set<NamedAddress>> select(BiPredicate<NodeId, NamedAddress> valid) {
         Map<NodeId, Set<NamedAddress>> all = new TreeMap<>();
-        sessions.forEach((issuer, session) -> all.put(issuer, session.admitted()));
+        sessions.forEach((issuer, session) -> all.put(issuer, new HashSet<>(session.admitted())));
+        all.forEach((issuer, grants) -> grants.removeIf(it -> !valid.test(issuer, it)));
         all.values().removeIf(Set::isEmpty);
         return all;
     }
 
-    /// Call it once the ruleset has the result of [#retain]. Only then are cancelled grants given
-    /// back.
+    /// Cancels all other grants.
+    void retain(Map<NodeId, Set<NamedAddress>> kept) {
+        sessions.forEach(
+                (id, session) -> session.retain(kept.getOrDefault(id, Set.of())::contains));
+    }
+
+    /// Notes that the ruleset admits only the remaining grants, so that the cancelled grants can be
+    /// given back.
     ///
     /// @param gone nodes that can never return
     void commit(Predicate<NodeId> gone) throws IOException {
-        Map<NodeId, Set<NamedAddress>> next = admitted();
+        Map<NodeId, Set<NamedAddress>> next = select((_, _) -> true);
         if (!next.equals(saved)) {
             try {
                 file.save(next);

@@ -29,6 +29,13 @@ public final class LiveMap {
         return rebuild(map.paths(), change.apply(map.local()));
     }
 
+    /// The current paths and local state, with the members of an earlier map.
+    public NetworkMap withMembersOf(NetworkMap earlier) {
+        NetworkMap now = map;
+        return now.view() == earlier.view() ? now : earlier.with(now.paths(), now.local());
+    }
+
+    @CanIgnoreReturnValue
     public synchronized NetworkMap setPaths(PathSnapshot paths) {
         return rebuild(paths, map.local());
     }

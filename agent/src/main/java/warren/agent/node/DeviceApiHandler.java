@@ -221,7 +221,7 @@ record DeviceApiHandler(
             throw Refusal.of(problem.cause(), problem.remedy());
         }
         if (!all.isEmpty()) {
-            reconciler.observeDevices();
+            reconciler.run(gateway::observe);
         }
         return all.stream().map(this::status).toList();
     }

@@ -24,6 +24,7 @@ import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Attachments;
+import warren.agent.reconcile.FastPathStep;
 import warren.agent.reconcile.KeyRotation;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.TrustedSubnets;
@@ -69,6 +70,7 @@ record NodeApiHandler(
         Rejoiner rejoiner,
         Reconciler reconciler,
         KeyRotation keyRotation,
+        FastPathStep fastPathStep,
         TrustedSubnets trusted,
         NodeEndpoints ownEndpoints,
         Attachments attachments,
@@ -90,7 +92,7 @@ record NodeApiHandler(
 
     @Override
     public FastPathStatus fastPath() {
-        return reconciler.fastPath();
+        return fastPathStep.status();
     }
 
     @Override

@@ -33,6 +33,7 @@ import warren.agent.diagnostics.TrustMismatches;
 import warren.agent.diagnostics.VersionReport;
 import warren.agent.engine.DockerEngine;
 import warren.agent.engine.NamedNetworks;
+import warren.agent.feature.NodeCore;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.AgentSocket;
@@ -59,13 +60,13 @@ import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FastPathStep;
 import warren.agent.reconcile.FirewallStep;
 import warren.agent.reconcile.GatewayStep;
-import warren.agent.reconcile.KernelStep;
 import warren.agent.reconcile.KeyRotation;
+import warren.agent.reconcile.Pass;
+import warren.agent.reconcile.PeerStep;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.agent.reconcile.TunnelStep;
-import warren.agent.reconcile.VxlanStep;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.RuntimeBackup;
 import warren.agent.store.SavedNode;
@@ -202,20 +203,20 @@ final class NodeComponents {
 
         var trusted = new TrustedSubnets(config.trusted(), cluster.network().prefix(), settings);
         var containerStep = new ContainerStep(containers, map, names);
-        var vxlan = new VxlanStep(kernel, filter, map);
+        var core =
+                new NodeCore(
+                        host, config, node, files, settings, kernel, filter, gossip, rejoiner, map,
+                        socket);
         var fastPath = new FastPathStep(host, kernel, cluster, services.fastPath());
         var firewall =
                 new FirewallStep(
                         kernel,
                         filter,
-                        vxlan,
-                        fastPath,
                         host.tunnel(),
                         this::ports,
                         config.served(),
                         services.devicePort(),
-                        names::devicePort,
-                        access);
+                        names::devicePort);
         var devices = new Devices(files.directory(), containers, self, host.random());
         var sessions = new DeviceSessions();
         var lastEndpoints = new LastEndpoints(files.directory(), host.nanoTime());
@@ -227,20 +228,11 @@ final class NodeComponents {
                 new TunnelStep(
                         host.tunnel(), kernel, self, node.tunnelKey(), port, keys, keyOwners);
         publisher = new RecordPublisher(config, settings, trusted, containers, gossip, map);
-        reconciler =
-                new Reconciler(
-                        host,
-                        map,
-                        paths,
-                        keyRotation,
-                        publisher,
-                        containerStep,
-                        firewall,
-                        tunnel,
-                        gateway,
-                        new KernelStep(kernel, vxlan),
-                        fastPath,
-                        grants);
+        var peers = new PeerStep(host, map, paths, keyRotation, containerStep, access, tunnel);
+        var pass =
+                new Pass(
+                        core, publisher, containerStep, access, firewall, peers, gateway, fastPath);
+        reconciler = new Reconciler(core, pass, peers, gateway, grants);
         socket.subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
 
@@ -312,7 +304,7 @@ final class NodeComponents {
                                 host,
                                 sessions,
                                 lastEndpoints,
-                                reconciler::observeDevices,
+                                () -> reconciler.run(gateway::observe),
                                 services.devicePort()),
                         access::inForce,
                         EntryDialing.proxies(config),
@@ -340,6 +332,7 @@ final class NodeComponents {
                         rejoiner,
                         reconciler,
                         keyRotation,
+                        fastPath,
                         trusted,
                         endpoints,
                         attachments,

@@ -31,6 +31,7 @@ import warren.agent.map.PathSnapshot;
 import warren.agent.tunnel.DevicePeers;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.KeyNotice;
 import warren.cluster.probe.Probe;
@@ -227,12 +228,13 @@ public final class PathLoop {
     }
 
     /// Takes the map whose keys and endpoints the tunnel now has.
-    public void applied(NetworkMap map) {
+    ///
+    /// @param own this node's newest record
+    public void applied(NetworkMap map, NodeRecord own) {
         loop.offer(
                 () -> {
                     finder.applied(map.paths(), host.nanoTime());
-                    notices.update(
-                            map.own(), map.tunnelPeers(), prober.socket()::send, host.nanoTime());
+                    notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
                     loop.dueBy(host.nanoTime());
                 });

@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.AddressUse;
 import warren.agent.container.ContainerNames;
@@ -70,7 +71,10 @@ public final class ContainerStep {
     }
 
     /// See [Containers#settle].
-    void settle(long nowNanos, List<Finding> found) throws IOException {
+    ///
+    /// @return whether this node's own address or its address conflicts have changed
+    boolean settle(long nowNanos, List<Finding> found) throws IOException {
+        AddressUse before = map.get().local().addresses();
         List<Member> members = map.get().view().members();
         conflicts = containers.settle(members, nowNanos);
         conflicts.stream()
@@ -85,6 +89,8 @@ public final class ContainerStep {
                             "detach some containers"));
         }
         publish();
+        return !conflicts.equals(before.conflicts())
+                || !Objects.equals(containers.hostAddress(), before.host());
     }
 
     /// Containers may send what the widest path takes; routes limit the others.

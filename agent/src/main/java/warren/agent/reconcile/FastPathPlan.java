@@ -3,6 +3,7 @@ package warren.agent.reconcile;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
@@ -24,7 +25,10 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
     /// @param link the host's end of a container's veth pair
     record Port(int link, MacAddress hostMac, MacAddress mac) {}
 
-    FastPathPlan without(Container container) {
+    FastPathPlan without(@Nullable Container container) {
+        if (container == null || !ports.containsKey(container.name())) {
+            return this;
+        }
         Map<String, Port> others = new HashMap<>(ports);
         others.remove(container.name());
         return new FastPathPlan(tunnel, others, lans);

@@ -6,7 +6,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.FastPathMode;
@@ -44,6 +43,25 @@ public final class FastPathStep {
 
     private record Loaded(FastPath fastPath, FastPathSurvey survey) {}
 
+    private sealed interface State {}
+
+    private enum Inactive implements State {
+        /// Programs may run whose table this agent does not maintain: those of an earlier agent, or
+        /// its
+        /// own after a failure to turn them off.
+        UNCONTROLLED,
+        OFF
+    }
+
+    private record Active(Loaded programs, FastPathPlan plan) implements State {}
+
+    /// @param veto see [FastPathVeto#find]
+    /// @param quarantined the addresses that must stay on the normal path
+    private record Limits(@Nullable String veto, List<IpAddress> quarantined) {}
+
+    /// The kernel's last refusal, and when to try again.
+    private record Failure(String reason, long pauseNanos, long retryNanos) {}
+
     private final Host host;
     private final Kernel kernel;
     private final FastPathMode mode;
@@ -54,25 +72,10 @@ public final class FastPathStep {
     private volatile @Nullable Loaded loaded;
     private volatile FastPathStatus status;
 
-    /// Null while this agent's programs are off.
-    private @Nullable FastPathPlan plan;
-
-    /// False while programs may be on, including those of an earlier agent.
-    private boolean off;
-
-    /// See [FastPathVeto#find]: now, and at the last [#apply].
-    private @Nullable String veto;
-
-    private @Nullable String appliedVeto;
-
-    /// See [#quarantine]: now, and at the last [#apply].
-    private List<IpAddress> quarantined = List.of();
-
-    private List<IpAddress> appliedQuarantine = List.of();
-
-    private @Nullable String failure;
-    private long retryNanos;
-    private long pauseNanos;
+    private State state = Inactive.UNCONTROLLED;
+    private Limits limits = new Limits(null, List.of());
+    private Limits appliedLimits = limits;
+    private @Nullable Failure failure;
 
     public FastPathStep(Host host, Kernel kernel, ClusterDescriptor cluster, FastPathMode mode) {
         this.host = host;
@@ -96,66 +99,53 @@ public final class FastPathStep {
         return now == null ? ByteCounts.ZERO : now.fastPath.vxlanBytes();
     }
 
-    /// Takes what has changed in the map off the fast path. Call it before changing the ruleset.
-    void restrict(NetworkMap map) {
-        Loaded now = loaded;
-        try {
-            if (now != null && plan != null) {
-                now.fastPath.destinations().restrict(plan.destinations(map));
+    /// Moves every destination that the map has changed to the normal path, until the next
+    /// [#apply].
+    ///
+    /// @param relinked a container that has a new link; null if there is none
+    void restrict(NetworkMap map, List<IpAddress> quarantined, @Nullable Container relinked) {
+        limits = new Limits(limits.veto, quarantined);
+        if (state instanceof Active(Loaded programs, FastPathPlan before)) {
+            FastPathPlan plan = before.without(relinked);
+            for (IpAddress address : quarantined) {
+                plan = plan.without(map.container(address));
             }
-        } catch (IOException e) {
-            fail(e);
-        }
-    }
-
-    /// Keeps these addresses on the normal path, from the next [#restrict] on.
-    void quarantine(NetworkMap map, List<IpAddress> addresses) throws IOException {
-        quarantined = addresses;
-        for (IpAddress address : addresses) {
-            withdrawInherited();
-            Container container = map.container(address);
-            if (container != null) {
-                relinked(container);
+            state = new Active(programs, plan);
+            try {
+                programs.fastPath.destinations().restrict(plan.destinations(map));
+            } catch (IOException e) {
+                fail(e);
             }
         }
-    }
-
-    /// Notes that a container has a new link, which only the next [#apply] can use.
-    void relinked(Container container) {
-        plan = plan == null ? null : plan.without(container);
     }
 
     /// Withdraws at once if the host's packet filters now need to see container traffic.
     void checkRules(PacketFilter filter) {
-        veto = FastPathVeto.find(mode, filter);
+        String veto = FastPathVeto.find(mode, filter);
+        limits = new Limits(veto, limits.quarantined);
         if (veto != null) {
             withdraw(veto);
         }
     }
 
-    /// Whether only a full pass can turn it on again.
+    /// Whether the limits have changed since the last [#apply], which only a full pass calls.
     boolean isOutdated() {
-        return !Objects.equals(veto, appliedVeto) || !quarantined.equals(appliedQuarantine);
+        return !limits.equals(appliedLimits);
     }
 
     /// Whether a later pass has work that no event will announce.
     boolean isWaiting() {
-        Loaded now = loaded;
-        return mayBeUncontrolled() || (now != null && plan != null && now.survey.isWaiting());
+        return state instanceof Active active
+                ? active.programs.survey.isWaiting()
+                : state == Inactive.UNCONTROLLED;
     }
 
-    /// Whether programs may run whose table this agent does not maintain: a predecessor's, or
-    /// its own after a failure to turn them off.
-    private boolean mayBeUncontrolled() {
-        return plan == null && !off;
-    }
-
-    /// Call it before revoking trust, because [#restrict] cannot change an earlier agent's table.
+    /// Turns off an earlier agent's programs, whose table [#restrict] cannot change.
     void withdrawInherited() throws IOException {
-        if (mayBeUncontrolled()) {
+        if (state == Inactive.UNCONTROLLED) {
             withdraw(INCOMPLETE);
         }
-        if (mayBeUncontrolled()) {
+        if (state == Inactive.UNCONTROLLED) {
             throw new IOException(
                     "cannot turn the fast path off; run `ip link delete "
                             + NodeNetwork.FAST_PATH_LINK
@@ -163,31 +153,29 @@ public final class FastPathStep {
         }
     }
 
-    /// Call it when a full pass ends before [#apply].
+    /// Keeps the fast path running after a failed pass only if that is known to be safe.
     void passFailed(NetworkMap map, PacketFilter filter) {
         if (!filter.isRulesetLoaded()) {
             withdraw("the nftables ruleset is not loaded");
-        } else if (mayBeUncontrolled()) {
+        } else if (state == Inactive.UNCONTROLLED) {
             withdraw(INCOMPLETE);
         } else {
             checkRules(filter);
         }
-        Loaded now = loaded;
-        if (now != null && plan != null) { // what restrict() has moved stays on the normal path
-            conntrack.tableChanged(map, now.fastPath.destinations().entries(), false);
+        if (state instanceof Active active) { // what restrict() has moved stays on the normal path
+            conntrack.tableChanged(map, active.programs.fastPath.destinations().entries(), false);
         }
     }
 
-    /// Call it last in a full pass, when the normal path is complete.
+    /// Puts all eligible containers and peers on the fast path.
     void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
-        appliedVeto = veto;
-        appliedQuarantine = quarantined;
-        if (veto != null) {
-            withdraw(veto);
+        appliedLimits = limits;
+        if (limits.veto != null) {
+            withdraw(limits.veto);
         } else if (map.local().containers().isEmpty()) {
             withdraw("this node has no containers");
-        } else if (failure != null && host.nanoTime() - retryNanos < 0) {
-            withdraw(failure);
+        } else if (failure != null && host.nanoTime() - failure.retryNanos < 0) {
+            withdraw(failure.reason);
         } else {
             try {
                 activate(load(), map, snapshot, tunnel);
@@ -212,15 +200,16 @@ public final class FastPathStep {
 
     private void activate(Loaded with, NetworkMap map, Snapshot snapshot, int tunnel)
             throws IOException {
-        boolean inherited = mayBeUncontrolled();
+        boolean inherited = state == Inactive.UNCONTROLLED;
         Filters filters = with.fastPath.filters();
         FastPathPlan next =
-                with.survey.run(map, quarantined, snapshot, filters, tunnel, host.nanoTime());
-        off = false;
+                with.survey.run(
+                        map, limits.quarantined, snapshot, filters, tunnel, host.nanoTime());
+        state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
         Map<IpPrefix, Destination> table = next.destinations(map);
         with.fastPath.destinations().set(table);
         with.fastPath.attach(filters, next.hooks());
-        plan = next;
+        state = new Active(with, next);
         failure = null;
 
         conntrack.tableChanged(map, table, inherited);
@@ -231,16 +220,16 @@ public final class FastPathStep {
 
     private void fail(IOException e) {
         String reason = String.valueOf(e.getMessage());
-        pauseNanos =
-                failure == null ? FIRST_RETRY_NANOS : Math.min(2 * pauseNanos, LAST_RETRY_NANOS);
-        failure = reason;
-        retryNanos = host.nanoTime() + pauseNanos;
+        long pauseNanos =
+                failure == null
+                        ? FIRST_RETRY_NANOS
+                        : Math.min(2 * failure.pauseNanos, LAST_RETRY_NANOS);
+        failure = new Failure(reason, pauseNanos, host.nanoTime() + pauseNanos);
         withdraw(reason);
     }
 
     private void withdraw(String reason) {
-        plan = null;
-        if (!off && turnOff()) {
+        if (state != Inactive.OFF && turnOff()) {
             conntrack.turnedOff();
         }
         report(inactive(reason));
@@ -248,6 +237,7 @@ public final class FastPathStep {
 
     /// Returns whether programs may have been on. If it fails, a later pass tries again.
     private boolean turnOff() {
+        state = Inactive.UNCONTROLLED;
         Loaded now = loaded;
         try {
             if (now != null) {
@@ -255,7 +245,7 @@ public final class FastPathStep {
             }
             boolean wasOn =
                     mode == FastPathMode.OFF ? host.removeFastPath() : host.turnOffFastPath();
-            off = true;
+            state = Inactive.OFF;
             return wasOn;
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot turn the fast path off reason={0}", e.getMessage());

@@ -8,7 +8,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import warren.agent.access.AccessControl;
 import warren.agent.access.Admissions;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
@@ -22,7 +21,6 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
-import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
@@ -36,24 +34,21 @@ import warren.control.Finding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Derives the nftables ruleset from the map, and opens the host's firewall. It runs first in a
-/// pass, because all later steps let packets in. Confined to the reconcile loop.
+/// Derives the nftables ruleset from the map, and opens the host's firewall. Confined to the
+/// reconcile loop.
 public final class FirewallStep {
     private final Kernel kernel;
     private final PacketFilter filter;
-    private final VxlanStep vxlan;
-    private final FastPathStep fastPath;
     private final Tunnel tunnel;
     private final Supplier<NftRuleset.Ports> ports;
     private final List<Integer> served;
     private final int devicePort;
     private final IntSupplier deviceDnsPort;
-    private final AccessControl access;
 
     /// The filters of the last ruleset. Deriving one takes two hashes.
     private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
 
-    // As of the last [#secure].
+    // As of the last [#readHost].
     private List<String> forwarding = List.of();
     private List<AddressPlan.Conflict> conflicts = List.of();
     private int securedDnsPort;
@@ -62,66 +57,54 @@ public final class FirewallStep {
     public FirewallStep(
             Kernel kernel,
             PacketFilter filter,
-            VxlanStep vxlan,
-            FastPathStep fastPath,
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
             List<Integer> served,
             int devicePort,
-            IntSupplier deviceDnsPort,
-            AccessControl access) {
+            IntSupplier deviceDnsPort) {
         this.kernel = kernel;
         this.filter = filter;
-        this.vxlan = vxlan;
-        this.fastPath = fastPath;
         this.tunnel = tunnel;
         this.ports = ports;
         this.served = served;
         this.devicePort = devicePort;
         this.deviceDnsPort = deviceDnsPort;
-        this.access = access;
     }
 
-    PacketFilter filter() {
-        return filter;
+    /// Reads the inputs of the ruleset that only a full pass updates.
+    void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
+        forwarding = Forwarding.enabledByWarren(snapshot, kernel);
+        conflicts = map.local().addresses().conflicts();
+        securedDnsPort = deviceDnsPort.getAsInt();
     }
 
-    /// Stops all unencrypted traffic that is not allowed. Without a ruleset, stops all traffic.
-    ///
-    /// @param trusted the trusted subnets that this node is on
-    void secure(LiveMap map, Snapshot snapshot, List<IpPrefix> trusted) throws IOException {
-        vxlan.update(snapshot, trusted, fastPath);
-        try {
-            forwarding = Forwarding.enabledByWarren(snapshot, kernel);
-            conflicts = map.get().local().addresses().conflicts();
-            securedDnsPort = deviceDnsPort.getAsInt();
-            load(map.get());
-        } catch (IOException e) {
-            Finding failure =
-                    ProblemException.finding(
-                            e, ProblemCode.RULESET_FAILED, "check that `nft` works");
-            if (!filter.isRulesetLoaded()) {
-                for (Change change : KernelPlan.closed(snapshot)) {
-                    kernel.apply(change);
-                }
-                String cause = "all overlay traffic is stopped: " + failure.cause();
-                failure =
-                        new Finding(
-                                failure.code(), cause, failure.remedy(), failure.command(), null);
+    /// Describes a failure to load the ruleset. Unless an earlier ruleset is still in force, it
+    /// also stops all overlay traffic.
+    ProblemException failClosed(Snapshot snapshot, IOException e) throws IOException {
+        Finding failure =
+                ProblemException.finding(e, ProblemCode.RULESET_FAILED, "check that `nft` works");
+        if (!filter.isRulesetLoaded()) {
+            for (Change change : KernelPlan.closed(snapshot)) {
+                kernel.apply(change);
             }
-            throw new ProblemException(failure, e);
+            String cause = "all overlay traffic is stopped: " + failure.cause();
+            failure = new Finding(failure.code(), cause, failure.remedy(), failure.command(), null);
         }
+        return new ProblemException(failure, e);
     }
 
-    /// Lets through the traffic that [#secure] allows.
-    void open(NetworkMap map, Snapshot snapshot, long nowNanos, List<Finding> found)
-            throws IOException {
+    /// Lets container traffic through the host's own firewall.
+    void open(HostNetwork underlay, List<Finding> found) {
         String rejection = filter.rejection();
         if (rejection != null) {
             found.add(ProblemCode.RULESET_OUTDATED.of(rejection, "check that `nft` works"));
         }
         try {
-            openHostFirewall(new HostNetwork(snapshot));
+            filter.open(
+                    HostFirewall.rules(
+                            tunnel.interfaceName(),
+                            NodeNetwork.CONTAINER_LINKS,
+                            underlay.otherBridges()));
         } catch (IOException e) {
             found.add(
                     ProblemCode.IPTABLES_FAILED.of(
@@ -129,48 +112,17 @@ public final class FirewallStep {
                                     + e.getMessage(),
                             "install iptables"));
         }
-        if (!map.local().containers().isEmpty()) { // only on links that the ruleset knows
-            KernelStep.apply(kernel, Forwarding.on(snapshot, kernel), found);
-        }
-        if (vxlan.prepare(snapshot, nowNanos, found)) {
-            load(map);
-        }
     }
 
-    private void openHostFirewall(HostNetwork underlay) throws IOException {
-        try {
-            filter.open(
-                    HostFirewall.rules(
-                            tunnel.interfaceName(),
-                            NodeNetwork.CONTAINER_LINKS,
-                            underlay.otherBridges()));
-        } finally {
-            fastPath.checkRules(filter);
-        }
-    }
-
-    /// Reloads the rules after a change of containers, or after another program has changed
-    /// nftables, as Docker does for each container that starts.
-    void reload(NetworkMap map, HostNetwork underlay) throws IOException {
-        load(map);
-        if (filter.rejection() != null) {
-            throw new IOException(filter.rejection());
-        }
-        openHostFirewall(underlay);
-    }
-
-    /// Whether the map differs from the loaded ruleset in more than its containers.
+    /// Whether an input of [#readHost] has changed.
     boolean isOutdated(NetworkMap map) {
-        return vxlan.isOutdated(map)
-                || securedDnsPort != deviceDnsPort.getAsInt()
+        return securedDnsPort != deviceDnsPort.getAsInt()
                 || !conflicts.equals(map.local().addresses().conflicts());
     }
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
-    void load(NetworkMap map) throws IOException {
-        Admissions admissions = access.plan(map);
-        fastPath.quarantine(map, admissions.filters().quarantined());
-        fastPath.restrict(map);
+    void load(NetworkMap map, Admissions admissions, List<NftRuleset.VxlanSender> senders)
+            throws IOException {
         ClusterDescriptor cluster = map.cluster();
         filter.applyRuleset(
                 new NftRuleset(
@@ -180,12 +132,11 @@ public final class FirewallStep {
                         sourceFilters(map),
                         forwarding,
                         ports.get(),
-                        admissions.restrict(vxlan.near(), map),
+                        admissions.restrict(senders, map),
                         isolation(map),
                         served,
                         devices(map),
                         admissions.filters()));
-        access.loaded(admissions, map);
     }
 
     private NftRuleset.Devices devices(NetworkMap map) {

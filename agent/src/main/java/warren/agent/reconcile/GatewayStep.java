@@ -98,7 +98,7 @@ public final class GatewayStep {
         return fileProblem != null || tunnelProblem != null;
     }
 
-    /// Call it after the ruleset is loaded, and before routes are set.
+    /// Starts, configures or stops the devices' interface.
     void apply(Snapshot snapshot) {
         try {
             if (map.get().local().devices().isEmpty() || mustYieldPort()) {
@@ -136,8 +136,9 @@ public final class GatewayStep {
         }
     }
 
-    /// Call it after a full pass, even a failed one. If a peer cannot be removed, all devices are
-    /// disconnected. A pass also fails if the devices' interface holds the tunnel's port.
+    /// Removes revoked peers even if the pass has failed before [#apply]. If a peer cannot be
+    /// removed, all devices are disconnected. A pass also fails if the devices' interface holds the
+    /// tunnel's port.
     void afterPass() {
         try {
             if (revoking || mustYieldPort()) {
@@ -184,7 +185,7 @@ public final class GatewayStep {
     }
 
     /// Reads the devices' handshakes and traffic.
-    void observe() {
+    public void observe() {
         if (map.get().local().devices().isEmpty()) {
             return;
         }

@@ -16,6 +16,7 @@ import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
+import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
@@ -49,13 +50,17 @@ public final class KernelStep {
     private @Nullable Link bridge;
     private final Set<Integer> isolatedPorts = new HashSet<>();
 
-    public KernelStep(Kernel kernel, VxlanStep vxlan) {
+    KernelStep(Kernel kernel, VxlanStep vxlan) {
         this.kernel = kernel;
         this.vxlan = vxlan;
     }
 
-    Snapshot snapshot() throws IOException {
-        return kernel.snapshot();
+    /// Turns on forwarding for the links in `snapshot`, which are the links that the ruleset knows.
+    void enableForwarding(NetworkMap map, Snapshot snapshot, List<Finding> found)
+            throws IOException {
+        if (!map.local().containers().isEmpty()) {
+            apply(Forwarding.on(snapshot, kernel), found);
+        }
     }
 
     /// Handles a kernel event ahead of the full pass that follows it.
@@ -93,10 +98,7 @@ public final class KernelStep {
         if (desired == null && map.cluster().network().flat()) {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
-        apply(
-                kernel,
-                PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()),
-                found);
+        apply(PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()), found);
         isolating = !FirewallStep.isolation(map).here().isEmpty();
         bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
         isolatedPorts.retainAll(
@@ -108,7 +110,7 @@ public final class KernelStep {
         List<Change> changes = comparison.changes(next, snapshot, kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
         desired = next;
-        if (apply(kernel, changes, found) && disturbed) {
+        if (apply(changes, found) && disturbed) {
             LOG.log(
                     Level.INFO,
                     "another program changed routes or links; repaired count={0} first={1}",
@@ -140,14 +142,14 @@ public final class KernelStep {
             isolatedPorts.remove(link.index()); // a port loses its isolation with its bridge
         } else if (isolating
                 && !isolatedPorts.contains(link.index())
-                && apply(kernel, List.of(new Change.IsolatePort(link.index())), found)) {
+                && apply(List.of(new Change.IsolatePort(link.index())), found)) {
             isolatedPorts.add(link.index());
         }
     }
 
     /// @return whether all changes succeeded
     @CanIgnoreReturnValue
-    static boolean apply(Kernel kernel, List<Change> changes, List<Finding> found) {
+    private boolean apply(List<Change> changes, List<Finding> found) {
         int before = found.size();
         for (Change change : changes) {
             try {

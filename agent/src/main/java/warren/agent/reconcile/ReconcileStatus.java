@@ -23,9 +23,15 @@ final class ReconcileStatus {
         this.tunnel = tunnel;
     }
 
-    static Finding failure(IOException e) {
+    static Finding failure(Exception e) {
+        if (!(e instanceof IOException expected)) {
+            LOG.log(Level.ERROR, "pass failed", e);
+            return ProblemCode.RECONCILE_FAILED.of(
+                    "this is a bug: reconciliation failed with " + e,
+                    "report it with the agent's log");
+        }
         return ProblemException.finding(
-                e,
+                expected,
                 ProblemCode.RECONCILE_FAILED,
                 "the agent retries; if it persists, see `journalctl -u warren`");
     }

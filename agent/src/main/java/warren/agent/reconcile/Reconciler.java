@@ -1,39 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.GrantExchange;
 import warren.agent.access.GrantMessage;
 import warren.agent.container.Container;
+import warren.agent.feature.NodeCore;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
-import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
-import warren.agent.map.NetworkMap;
 import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.ProblemCode;
+import warren.agent.reconcile.Pass.Scope;
 import warren.cluster.node.NodeRecord;
-import warren.control.FastPathStatus;
 import warren.control.Finding;
 import warren.control.TrustRequest;
-import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
-import warren.net.DeviceState;
 import warren.net.IpAddress;
 
-/// The thread `reconcile`, which applies the [NetworkMap] to the kernel and the tunnel.
+/// The thread `reconcile`, which decides when a [Pass] runs, and with which scope.
 ///
 /// A full pass compares everything. It runs after kernel events and twice a minute, so nothing
 /// depends on an event. A partial pass updates only the tunnel, the ruleset or one container,
@@ -59,50 +53,27 @@ public final class Reconciler {
     private final LiveMap map;
 
     private final PathLoop paths;
-    private final KeyRotation keyRotation;
-    private final RecordPublisher publisher;
-    private final ContainerStep containers;
-    private final FirewallStep firewall;
-    private final TunnelStep tunnel;
+    private final PacketFilter filter;
+    private final Pass pass;
+    private final PeerStep peers;
     private final GatewayStep gateway;
-    private final KernelStep kernel;
-    private final FastPathStep fastPath;
     private final GrantExchange grants;
 
     /// Whether grants have changed since the timer last ran.
     private boolean grantsChanged;
 
-    /// As of the last full pass; null until the tunnel has run.
-    private @Nullable HostNetwork underlay;
-
     public Reconciler(
-            Host host,
-            LiveMap map,
-            PathLoop paths,
-            KeyRotation keyRotation,
-            RecordPublisher publisher,
-            ContainerStep containers,
-            FirewallStep firewall,
-            TunnelStep tunnel,
-            GatewayStep gateway,
-            KernelStep kernel,
-            FastPathStep fastPath,
-            GrantExchange grants) {
-        this.host = host;
+            NodeCore core, Pass pass, PeerStep peers, GatewayStep gateway, GrantExchange grants) {
+        this.host = core.host();
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
         this.status = new ReconcileStatus(host.tunnel());
-        this.map = map;
-
-        this.paths = paths;
-        this.keyRotation = keyRotation;
-        this.publisher = publisher;
-        this.containers = containers;
-        this.firewall = firewall;
-        this.tunnel = tunnel;
+        this.map = core.map();
+        this.paths = peers.paths();
+        this.filter = core.filter();
+        this.pass = pass;
+        this.peers = peers;
         this.gateway = gateway;
-        this.kernel = kernel;
-        this.fastPath = fastPath;
         this.grants = grants;
     }
 
@@ -112,8 +83,7 @@ public final class Reconciler {
 
     public void stop() {
         loop.stop(TIMEOUT);
-        firewall.filter().close();
-        fastPath.close();
+        pass.close();
     }
 
     /// Requests a pass after a change of the members, paths or containers. Called from any thread.
@@ -130,7 +100,7 @@ public final class Reconciler {
         loop.offer(
                 () -> {
                     schedule.kernelChanged(
-                            kernel.changed(event), map.get().local().containers().size());
+                            pass.kernelChanged(event), map.get().local().containers().size());
                     reschedule();
                 });
     }
@@ -167,10 +137,6 @@ public final class Reconciler {
         return status.problems();
     }
 
-    public FastPathStatus fastPath() {
-        return fastPath.status();
-    }
-
     /// Runs a full pass now and waits for it.
     public void passNow() throws IOException {
         runEvenIfLate(this::fullPass);
@@ -180,13 +146,7 @@ public final class Reconciler {
     ///
     /// @throws IOException if the change is refused, or if the kernel refuses to follow it
     public void trust(TrustRequest change) throws IOException {
-        run(
-                () -> {
-                    Snapshot now = kernel.snapshot();
-                    publisher.trust(change, new HostNetwork(now));
-                    fastPath.withdrawInherited();
-                    firewall.secure(map, now, publisher.trusted(new HostNetwork(now)));
-                });
+        run(() -> pass.trust(change));
     }
 
     /// Removes a device and runs a full pass, even if the caller stops waiting.
@@ -221,16 +181,9 @@ public final class Reconciler {
     public void observePeers() throws IOException {
         run(
                 () -> {
-                    DeviceState state = host.tunnel().state();
-                    paths.observe(state);
-                    state.destroy();
+                    peers.observe();
                     gateway.observe();
                 });
-    }
-
-    /// Reads the devices' handshakes and traffic now.
-    public void observeDevices() throws IOException {
-        run(gateway::observe);
     }
 
     /// Waits until the tunnel to a member is up, or until `status` would report the member.
@@ -251,36 +204,32 @@ public final class Reconciler {
 
     /// Publishes this node's record between passes. Called on the loop.
     void announce() {
-        publisher.publish(Objects.requireNonNull(underlay));
+        pass.announce();
     }
 
     /// Configures a container that has just got its link. Called on the loop.
     ///
     /// @throws IOException if the ruleset does not cover it, so that it must be detached
     void attached(Container container) throws IOException {
-        containers.publish();
-        fastPath.relinked(container);
-        firewall.load(map.get());
-        pass(
-                now -> {
-                    firewall.reload(map.get(), now);
-                    kernel.add(map.get(), container);
-                });
+        if (!tryPartialPass(Scope.CONTAINERS, container)) {
+            pass.run(Scope.RULESET, container, new ArrayList<>()); // a full pass throws nothing
+            fullPass();
+        }
         grants.poll(host.nanoTime());
     }
 
     /// Updates the ruleset after containers have lost their links. Called on the loop.
     void detached() {
-        containers.publish();
-        pass(now -> firewall.reload(map.get(), now));
+
+        partialPass(Scope.CONTAINERS);
         grants.poll(host.nanoTime());
     }
 
     private long onTimer(long nowNanos) throws IOException {
-        PacketFilter filter = firewall.filter();
+
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;
-            pass(now -> firewall.reload(map.get(), now));
+            partialPass(Scope.CONTAINERS);
         }
         boolean check = schedule.isCheckDue(nowNanos);
         if (schedule.isFullPassDue(nowNanos)
@@ -289,140 +238,53 @@ public final class Reconciler {
                 || (check && !filter.isOpen())) {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
-        } else if (schedule.isPassDue(nowNanos) || keyRotation.needsPass(nowNanos)) {
-            pass(
-                    now -> {
-                        firewall.reload(map.get(), now);
-                        updateTunnel(now);
-                    });
+        } else if (schedule.isPassDue(nowNanos) || peers.keyRotation().needsPass(nowNanos)) {
+            partialPass(Scope.TUNNEL);
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (check) {
             observePeers();
             schedule.checkEnded(paths.isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }
-        if (tunnel.handshakeDueNanos(nowNanos + 1) - nowNanos <= 0) {
-            applyPeers();
-        }
+        peers.repeatHandshakes(nowNanos);
         grants.poll(host.nanoTime());
-        return tunnel.handshakeDueNanos(schedule.dueNanos(nowNanos));
+        return peers.tunnel().handshakeDueNanos(schedule.dueNanos(nowNanos));
     }
 
-    private interface PartialStep {
-        void run(HostNetwork underlay) throws IOException;
-    }
-
-    private void pass(PartialStep step) {
-        HostNetwork known = underlay;
-        List<Finding> found = new ArrayList<>();
+    /// Returns false if a full pass has to do the work instead.
+    private boolean tryPartialPass(Scope scope, @Nullable Container attached) {
         try {
-            if (known != null && schedule.allowsPartialPass() && !isKernelOutdated()) {
-                containers.settle(host.nanoTime(), found);
-                publisher.publish(known);
-                step.run(known);
-                if (found.isEmpty() && !isKernelOutdated() && !isWaiting()) {
-                    containers.serveDns();
-                    return;
-                }
-            }
+            return schedule.allowsPartialPass() && pass.runPartial(scope, attached);
         } catch (IOException | RuntimeException e) { // the full pass repairs or reports it
             LOG.log(Level.DEBUG, "partial pass failed", e);
+            return false;
         }
-        fullPass();
     }
 
-    private boolean isKernelOutdated() {
-        return firewall.isOutdated(map.get())
-                || kernel.isOutdated(map.get())
-                || fastPath.isOutdated();
-    }
-
-    /// Whether to look again soon without an event: this node's first claim has yet to spread, or a
-    /// disputed key needs a handshake.
-    private boolean isWaiting() {
-        return map.get().local().addresses().host() == null || tunnel.isUndecided();
+    private void partialPass(Scope scope) {
+        if (!tryPartialPass(scope, null)) {
+            fullPass();
+        } else if (scope == Scope.TUNNEL) {
+            schedule.requestServed(host.nanoTime());
+            requestFollowUp();
+        }
     }
 
     private void fullPass() {
-        List<Finding> found = new ArrayList<>();
-        boolean complete = false;
-        try {
-            reconcile(found);
-            complete = true;
-        } catch (IOException e) {
-            found.add(ReconcileStatus.failure(e));
-        } catch (RuntimeException e) { // the next pass starts over; until then it must be visible
-            LOG.log(Level.ERROR, "pass failed", e);
-            found.add(
-                    ProblemCode.RECONCILE_FAILED.of(
-                            "this is a bug: reconciliation failed with " + e,
-                            "report it with the agent's log"));
-        }
-        if (!complete) {
-            fastPath.passFailed(map.get(), firewall.filter());
-        }
-        gateway.afterPass();
-        containers.serveDns();
+        List<Finding> found = pass.runFull();
         status.report(found);
         paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));
-        schedule.fullPassEnded(
-                found.isEmpty(),
-                isWaiting() || fastPath.isWaiting() || gateway.isWaiting(),
-                host.nanoTime());
-        if (found.isEmpty() && firewall.isOutdated(map.get())) {
-            schedule.requestPass();
+        schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
+        if (found.isEmpty()) {
+            requestFollowUp();
         }
         reschedule();
     }
 
-    private void reconcile(List<Finding> found) throws IOException {
-        gateway.publish();
-        Snapshot before = kernel.snapshot();
-        containers.publish();
-        firewall.secure(map, before, publisher.trusted(new HostNetwork(before)));
-        firewall.open(map.get(), before, host.nanoTime(), found);
-        Link link = tunnel.ensure(before);
-        Snapshot snapshot = before.links().contains(link) ? before : kernel.snapshot();
-        HostNetwork now = new HostNetwork(snapshot);
-        underlay = now;
-        map.update(local -> local.withLinkMtu(HostNetwork.tunnelMtu(now.mtuOfLinks())));
-        containers.settle(host.nanoTime(), found);
-        publisher.publish(now);
-        updateTunnel(now);
-        containers.sweep(snapshot, found);
-        gateway.apply(snapshot);
-
-        NetworkMap applied = map.get();
-        fastPath.apply(applied, kernel.apply(applied, link.index(), before, found), link.index());
-        paths.routed(applied);
-    }
-
-    private void updateTunnel(HostNetwork now) throws IOException {
-        paths.setMembers(map.get(), now);
-
-        keyRotation.advance(paths::contact, tunnel::useKey);
-        paths.applied(applyPeers());
-        publisher.publish(now); // with the relays and the NAT that the paths have found
-        schedule.requestServed(host.nanoTime());
-    }
-
-    /// Hands the device's state to path discovery, and applies the resulting map to the device.
-    @CanIgnoreReturnValue
-    private NetworkMap applyPeers() throws IOException {
-        DeviceState state = host.tunnel().state();
-        try {
-            paths.observe(state);
-            NetworkMap next = map.setPaths(paths.snapshot());
-            containers.resize(next.mtu());
-            Loop.Work<Boolean> apply =
-                    () ->
-                            tunnel.apply(
-                                    next, paths::contact, state, host.instant(), host.nanoTime());
-            if (grants.access().route(next, () -> firewall.load(next), apply, this::wake)) {
-                observePeers(); // so that new peers are probed at once
-            }
-            return next;
-        } finally {
-            state.destroy();
+    /// Updating the tunnel can change what the ruleset must hold, for example if a peer has moved
+    /// to a trusted subnet.
+    private void requestFollowUp() {
+        if (pass.isRulesetOutdated() || peers.access().mayEndQuarantine()) {
+            schedule.requestPass();
         }
     }
 }

@@ -58,7 +58,7 @@ public final class VxlanStep {
 
     private @Nullable Finding failure;
 
-    public VxlanStep(Kernel kernel, PacketFilter filter, LiveMap map) {
+    VxlanStep(Kernel kernel, PacketFilter filter, LiveMap map) {
         this.kernel = kernel;
         this.filter = filter;
         this.map = map;
@@ -67,27 +67,31 @@ public final class VxlanStep {
         this.self = NodeAddress.of(cluster, map.get().own().id());
     }
 
-    /// Finds out which peers may use VXLAN. Stops sending to all others, whatever fails later in
-    /// the pass.
+    /// Puts the trusted subnets into the map.
     ///
     /// @param trusted the trusted subnets that this node is on
 
-    void update(Snapshot snapshot, List<IpPrefix> trusted, FastPathStep fastPath)
-            throws IOException {
+    void publish(Snapshot snapshot, List<IpPrefix> trusted) {
         ready = snapshot.link(VxlanDevice.NAME) != null;
         Map<NodeId, IpAddress> before = inherited == null ? remotes(snapshot) : inherited;
         inherited = before;
-        NetworkMap next = map.update(local -> local.withVxlan(trusted, before));
-        fastPath.restrict(next);
-        near = senders(next);
+        map.update(local -> local.withVxlan(trusted, before));
+    }
+
+    /// Stops sending VXLAN packets to the peers that may no longer get any, and returns whether
+    /// there were such peers.
+    boolean stopUntrusted(NetworkMap planned, Snapshot snapshot) throws IOException {
+        boolean stopped = false;
+        near = senders(planned);
         Set<IpAddress> allowed =
                 near.stream().map(NftRuleset.VxlanSender::address).collect(Collectors.toSet());
         for (VxlanPeer peer : snapshot.peers()) {
             if (!allowed.contains(peer.remote())) {
                 kernel.apply(new Change.DeletePeer(peer));
-                fastPath.withdrawInherited();
+                stopped = true;
             }
         }
+        return stopped;
     }
 
     boolean isOutdated(NetworkMap now) {

@@ -94,7 +94,7 @@ class GrantProtocolTest {
         GrantSession session = access.held.session(owner.id());
 
         for (NetworkMap routed : List.of(TestMaps.of(own), TestMaps.of(own, member))) {
-            access.route(routed, () -> {}, () -> true, () -> {});
+            access.setRouted(routed);
             now += TimeUnit.SECONDS.toNanos(2);
             long number = session.poll(web, 1, random, now).number();
             access.accept(owner.id(), new GrantMessage.Granted(number, 0, web));

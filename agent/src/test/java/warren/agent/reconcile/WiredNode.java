@@ -31,6 +31,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.host.LinuxHost;
 import warren.agent.host.Loop;
 import warren.agent.kernel.FakeKernel;
+import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.NodeNetwork;
@@ -123,6 +124,8 @@ final class WiredNode implements AutoCloseable {
     private PacketFilter filter;
     private FirewallStep firewall;
     private KernelStep routes;
+    private VxlanStep vxlan;
+    private AccessControl access;
     FastPathStep fastPath;
 
     WiredNode(FastPathMode mode, Path directory) throws IOException {
@@ -312,24 +315,23 @@ final class WiredNode implements AutoCloseable {
         Tunnel tunnel = new FakeTunnel(new FakeKernel());
         kernel = NetlinkKernel.open();
         filter = new Netfilter(directory);
-        VxlanStep vxlan = new VxlanStep(kernel, filter, map);
+        vxlan = new VxlanStep(kernel, filter, map);
         fastPath = new FastPathStep(new LinuxHost(tunnel), kernel, TestNodes.DESCRIPTOR, mode);
         firewall =
                 new FirewallStep(
                         kernel,
                         filter,
-                        vxlan,
-                        fastPath,
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         List.of(),
                         0,
-                        () -> 53,
-                        new AccessControl(
-                                StateDirectory.open(directory),
-                                RuntimeBackup.in(directory),
-                                SELF.id(),
-                                new Random(1)));
+                        () -> 53);
+        access =
+                new AccessControl(
+                        StateDirectory.open(directory),
+                        RuntimeBackup.in(directory),
+                        SELF.id(),
+                        new Random(1));
         routes = new KernelStep(kernel, vxlan);
     }
 
@@ -343,14 +345,31 @@ final class WiredNode implements AutoCloseable {
                 () -> {
                     List<Finding> found = new ArrayList<>();
                     Snapshot before = kernel.snapshot();
-                    firewall.secure(map, before, trusted);
-                    firewall.open(map.get(), before, 0, found);
+                    secure(trusted);
+                    firewall.open(new HostNetwork(before), found);
+                    fastPath.checkRules(filter);
+                    routes.enableForwarding(map.get(), before, found);
+                    if (vxlan.prepare(before, 0, found)) {
+                        firewall.load(map.get(), access.plan(map.get()), vxlan.near());
+                    }
                     fastPath.apply(
                             map.get(),
                             routes.apply(map.get(), tun.index(), before, found),
                             tun.index());
                     assertEquals(List.of(), found);
                 });
+    }
+
+    /// The phases of a pass that close what the map forbids.
+    private void secure(List<IpPrefix> trusted) throws IOException {
+        Snapshot before = kernel.snapshot();
+        vxlan.publish(before, trusted);
+        fastPath.restrict(map.get(), List.of(), null);
+        if (vxlan.stopUntrusted(map.get(), before)) {
+            fastPath.withdrawInherited();
+        }
+        firewall.readHost(map.get(), before);
+        firewall.load(map.get(), access.plan(map.get()), vxlan.near());
     }
 
     /// Gives a container an access rule.
@@ -384,7 +403,7 @@ final class WiredNode implements AutoCloseable {
 
     /// What `warren trust --remove` does before it returns.
     void distrust() throws IOException {
-        run(() -> firewall.secure(map, kernel.snapshot(), List.of()));
+        run(() -> secure(List.of()));
     }
 
     /// A pass that ends with an exception after these steps.
@@ -392,7 +411,7 @@ final class WiredNode implements AutoCloseable {
         run(
                 () -> {
                     if (loadRuleset) {
-                        firewall.secure(map, kernel.snapshot(), List.of(TRUSTED));
+                        secure(List.of(TRUSTED));
                     }
                     fastPath.passFailed(map.get(), filter);
                 });

@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.access.AccessControl;
+import warren.agent.access.Admissions;
+import warren.agent.container.Container;
+import warren.agent.feature.NodeCore;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.control.Finding;
+import warren.control.TrustRequest;
+import warren.linux.route.Link;
+import warren.linux.route.NetworkEvent;
+
+/// Applies the [NetworkMap] to the kernel and the tunnel. [#run] lists the phases in the order
+/// that keeps plaintext and forbidden traffic out. Confined to the reconcile loop.
+public final class Pass {
+    /// How much a pass covers. Each scope runs a subset of the same phases, in the same order.
+    enum Scope {
+        /// Only loads the ruleset.
+        RULESET,
+        /// Also stops VXLAN on the subnets that are no longer trusted.
+        TRUST,
+        /// Updates both firewalls and this node's record, and connects a new container.
+        CONTAINERS,
+        /// Also updates the tunnel's key and peers.
+        TUNNEL,
+        /// Reads the kernel's whole state, and repairs every difference.
+        FULL
+    }
+
+    private final Host host;
+    private final Kernel kernel;
+    private final PacketFilter filter;
+    private final LiveMap map;
+    private final RecordPublisher publisher;
+    private final ContainerStep containers;
+    private final AccessControl access;
+    private final FirewallStep firewall;
+    private final VxlanStep vxlan;
+    private final PeerStep peers;
+    private final GatewayStep gateway;
+    private final KernelStep routes;
+    private final FastPathStep fastPath;
+
+    /// The host's own links as of the last full pass; null until the tunnel has run.
+    private @Nullable HostNetwork underlay;
+
+    public Pass(
+            NodeCore core,
+            RecordPublisher publisher,
+            ContainerStep containers,
+            AccessControl access,
+            FirewallStep firewall,
+            PeerStep peers,
+            GatewayStep gateway,
+            FastPathStep fastPath) {
+        this.host = core.host();
+        this.kernel = core.kernel();
+        this.filter = core.filter();
+        this.map = core.map();
+        this.publisher = publisher;
+        this.containers = containers;
+        this.access = access;
+        this.firewall = firewall;
+        this.vxlan = new VxlanStep(kernel, filter, map);
+        this.peers = peers;
+        this.gateway = gateway;
+        this.routes = new KernelStep(kernel, vxlan);
+        this.fastPath = fastPath;
+    }
+
+    /// Runs the phases of a scope. An exception skips the remaining phases, which is safe because
+    /// each phase lets through only what the earlier phases have secured.
+    ///
+    /// @param attached a container that has just got its link; null if there is none
+    /// @param found receives the problems that do not end the pass
+    /// @return false if the pass ended early because this node's addresses have changed, so that
+    ///     the next pass must plan again
+    @CanIgnoreReturnValue
+    boolean run(Scope scope, @Nullable Container attached, List<Finding> found) throws IOException {
+        // 1. Plan. All phases use the members of this map, even if gossip changes them meanwhile.
+        Snapshot before = scope == Scope.FULL || scope == Scope.TRUST ? readHost() : null;
+        containers.publish();
+        NetworkMap planned = map.get();
+        Admissions admissions = access.plan(planned);
+
+        // 2. Close what the plan forbids. The fast path is first, because it bypasses the ruleset.
+        access.cancelGrantsOutside(admissions);
+        fastPath.restrict(planned, admissions.filters().quarantined(), attached);
+        if (before != null && vxlan.stopUntrusted(planned, before)) {
+            fastPath.withdrawInherited();
+        }
+        loadRuleset(planned, admissions, before);
+        if (scope == Scope.RULESET || scope == Scope.TRUST) {
+            return true;
+        }
+
+        // 3. Open the host's firewall and create interfaces, now that the ruleset guards them.
+        firewall.open(before == null ? underlay() : new HostNetwork(before), found);
+        fastPath.checkRules(filter);
+        StartedTunnel tunnel = null;
+        if (before != null) {
+            routes.enableForwarding(planned, before, found);
+            if (vxlan.prepare(before, host.nanoTime(), found)) {
+                firewall.load(planned, admissions, vxlan.near()); // VXLAN may enter only now
+            }
+            tunnel = startTunnel(before);
+        }
+
+        // 4. Claim addresses, and update the peers. The ruleset has already dropped each grant
+        // whose address moves to another peer.
+        if (containers.settle(host.nanoTime(), found)) {
+            return false;
+        }
+        announce();
+        if (scope != Scope.CONTAINERS) {
+            peers.update(planned, underlay());
+            announce(); // with the relays and the NAT that path discovery has found
+        }
+
+        // 5. Route traffic. The fast path is last, because it relies on a complete normal path.
+        if (before != null && tunnel != null) {
+            containers.sweep(tunnel.snapshot, found);
+            gateway.apply(tunnel.snapshot);
+            NetworkMap applied = map.withMembersOf(planned);
+            Snapshot links = routes.apply(applied, tunnel.index, before, found);
+            fastPath.apply(applied, links, tunnel.index);
+            peers.routed(applied);
+        } else if (attached != null) {
+            routes.add(planned, attached);
+        }
+        return true;
+    }
+
+    /// Reads the kernel's state, and puts the devices and the trusted subnets into the map.
+    private Snapshot readHost() throws IOException {
+        gateway.publish();
+        Snapshot snapshot = kernel.snapshot();
+        vxlan.publish(snapshot, publisher.trusted(new HostNetwork(snapshot)));
+        return snapshot;
+    }
+
+    /// @param before null in a partial pass, which leaves a failure to the next full pass
+    private void loadRuleset(NetworkMap planned, Admissions admissions, @Nullable Snapshot before)
+            throws IOException {
+        try {
+            if (before != null) {
+                firewall.readHost(planned, before);
+            }
+            if (!admissions.filters().quarantined().isEmpty()) {
+                fastPath.withdrawInherited();
+            }
+            firewall.load(planned, admissions, vxlan.near());
+            access.loaded(admissions, planned);
+        } catch (IOException e) {
+            throw before == null ? e : firewall.failClosed(before, e);
+        }
+    }
+
+    /// @param index of the tunnel's interface
+    /// @param snapshot the kernel's state with that interface
+    private record StartedTunnel(int index, Snapshot snapshot) {}
+
+    private StartedTunnel startTunnel(Snapshot before) throws IOException {
+        Link link = peers.tunnel().ensure(before);
+        Snapshot snapshot = before.links().contains(link) ? before : kernel.snapshot();
+        HostNetwork now = new HostNetwork(snapshot);
+        underlay = now;
+        map.update(local -> local.withLinkMtu(HostNetwork.tunnelMtu(now.mtuOfLinks())));
+        return new StartedTunnel(link.index(), snapshot);
+    }
+
+    private HostNetwork underlay() {
+        return Objects.requireNonNull(underlay);
+    }
+
+    /// Runs a full pass, and returns its problems. Even a pass that fails must leave no removed
+    /// device connected, and no fast path running without a ruleset.
+    List<Finding> runFull() {
+        List<Finding> found = new ArrayList<>();
+        try {
+            while (!run(Scope.FULL, null, found)) {
+                found.clear();
+            }
+        } catch (IOException | RuntimeException e) {
+            found.add(ReconcileStatus.failure(e));
+            fastPath.passFailed(map.get(), filter);
+        }
+        gateway.afterPass();
+        containers.serveDns();
+        return found;
+    }
+
+    /// Runs a partial pass, and returns false if a full pass has to do the work instead.
+    boolean runPartial(Scope scope, @Nullable Container attached) throws IOException {
+        List<Finding> found = new ArrayList<>();
+        boolean done =
+                !needsFullPass()
+                        && run(scope, attached, found)
+                        && found.isEmpty()
+                        && !needsFullPass()
+                        && !awaitsPeers();
+        if (done) {
+            containers.serveDns();
+        }
+        return done;
+    }
+
+    /// Publishes this node's record.
+    void announce() {
+        publisher.publish(underlay());
+    }
+
+    void trust(TrustRequest change) throws IOException {
+        publisher.trust(change, new HostNetwork(kernel.snapshot()));
+        fastPath.withdrawInherited();
+        run(Scope.TRUST, null, new ArrayList<>());
+    }
+
+    /// See [KernelStep#changed].
+    boolean kernelChanged(NetworkEvent event) {
+        return routes.changed(event);
+    }
+
+    private boolean needsFullPass() {
+        return underlay == null
+                || isRulesetOutdated()
+                || routes.isOutdated(map.get())
+                || fastPath.isOutdated();
+    }
+
+    /// Whether the map differs from the loaded ruleset in more than its containers.
+    boolean isRulesetOutdated() {
+        return vxlan.isOutdated(map.get()) || firewall.isOutdated(map.get());
+    }
+
+    /// Whether this node's first claim has yet to spread, or a disputed key needs a handshake.
+    private boolean awaitsPeers() {
+        return map.get().local().addresses().host() == null || peers.tunnel().isUndecided();
+    }
+
+    /// Whether a later full pass has work that no event will announce.
+    boolean isWaiting() {
+        return awaitsPeers() || fastPath.isWaiting() || gateway.isWaiting();
+    }
+
+    void close() {
+        filter.close();
+        fastPath.close();
+    }
+}
