@@ -15,7 +15,7 @@ import warren.agent.api.HttpApi;
 import warren.agent.api.JsonServer;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TunnelKind;
-import warren.agent.engine.ActivatedSocket;
+import warren.agent.docker.ActivatedSocket;
 import warren.agent.host.LinuxHost;
 import warren.agent.kernel.Ipv6;
 import warren.agent.node.Daemon;

@@ -57,9 +57,10 @@ final class ArchitectureTest {
             agent.process may use problem
             agent.store may use problem
             agent.fastpath may use kernel
+            agent.metrics may use api problem kernel
             agent.firewall may use problem kernel process
             agent.container may use problem kernel store
-            agent.tunnel may use problem kernel process store
+            agent.tunnel may use config problem kernel process store
             agent.device may use problem kernel store container
             agent.dns may use problem kernel firewall container
             agent.migration may use store container
@@ -68,16 +69,24 @@ final class ArchitectureTest {
             agent.port may use config problem kernel dns host
             agent.invitation may use api problem store host member
             agent.map may use kernel container device member
+            agent.device.gateway may use problem kernel tunnel device host port map
+            agent.fastpath.steering may use config problem kernel fastpath firewall container host map
             agent.feature may use config kernel store firewall host member map
             agent.names may use config problem kernel container device dns host member map
             agent.peer may use problem kernel firewall tunnel host map
             agent.access may use problem store firewall container host map names
+            agent.diagnostics.remote may use problem host map peer
+            agent.key may use problem store tunnel host member peer
             agent.websocket may use config problem kernel store host member peer
-            agent.reconcile may use config problem kernel store fastpath firewall container tunnel device host member port map feature names peer access
-            agent.diagnostics may use problem kernel firewall container device host member map names peer access websocket
-            agent.cni may use api problem kernel store container tunnel names reconcile
-            agent.engine may use api problem kernel store firewall container host member reconcile
-            agent.metrics may use api problem kernel firewall container device host member map names diagnostics""";
+            agent.reconcile may use config problem kernel store firewall container tunnel device host member map device.gateway fastpath.steering feature names peer access key
+            agent.diagnostics.status may use problem kernel firewall container host member map peer diagnostics.remote websocket
+            agent.attach may use problem kernel container host map access reconcile
+            agent.diagnostics.metrics may use kernel metrics firewall container device host member map names diagnostics.status
+            agent.diagnostics.why may use problem kernel container device host member map device.gateway names peer access diagnostics.remote diagnostics.status
+            agent.cni may use api problem kernel store container tunnel names reconcile attach
+            agent.docker may use api problem kernel store firewall container host member reconcile attach
+            agent.diagnostics.doctor may use problem kernel firewall device host member map device.gateway names diagnostics.remote websocket diagnostics.status diagnostics.why
+            agent.diagnostics may use problem firewall host member map device.gateway names peer access diagnostics.remote diagnostics.status diagnostics.why diagnostics.doctor""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

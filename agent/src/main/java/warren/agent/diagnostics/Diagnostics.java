@@ -7,7 +7,21 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
-import warren.agent.diagnostics.TargetResolver.Target;
+import warren.agent.device.gateway.DeviceChecks;
+import warren.agent.diagnostics.doctor.Doctor;
+import warren.agent.diagnostics.doctor.EntryPointCheck;
+import warren.agent.diagnostics.doctor.JoinPortCheck;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.DiagnosticTransport;
+import warren.agent.diagnostics.status.HealthAssessor;
+import warren.agent.diagnostics.status.HostChecks;
+import warren.agent.diagnostics.status.PeerTester;
+import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.diagnostics.why.PathEndInspector;
+import warren.agent.diagnostics.why.PathExplainer;
+import warren.agent.diagnostics.why.RuleChecks;
+import warren.agent.diagnostics.why.TargetResolver;
+import warren.agent.diagnostics.why.TargetResolver.Target;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
@@ -48,7 +62,7 @@ public final class Diagnostics {
     private final PathMatrix matrix;
     private final DiagnosticHandler handler;
     private final Doctor doctor;
-    private final Health health;
+    private final HealthAssessor health;
 
     public Diagnostics(
             Host host,
@@ -56,7 +70,7 @@ public final class Diagnostics {
             GossipLoop gossip,
             PathLoop paths,
             StatusReport report,
-            LocalHealth local,
+            HostChecks local,
             PacketFilter filter,
             Names names,
             Rejoiner rejoiner,
@@ -70,7 +84,7 @@ public final class Diagnostics {
         this.client = new DiagnosticClient(host, map, paths, transport);
         this.rules = new RuleChecks(map, names, client, admissions);
         this.ruleList = new RuleList(host, map, names, client);
-        LocalChecks checks = new LocalChecks(host, map, paths, local, devices);
+        PathEndInspector checks = new PathEndInspector(host, map, paths, local, devices);
         this.targets =
                 new TargetResolver(
                         map,
@@ -80,7 +94,7 @@ public final class Diagnostics {
                             return here == null ? names.find(name) : List.of(here);
                         });
         PeerTester tester = new PeerTester(host, map, gossip, paths, rejoiner, client, tunnelPort);
-        this.health = new Health(host, gossip, map, paths, local, tester);
+        this.health = new HealthAssessor(host, gossip, map, paths, local, tester);
         this.explainer =
                 new PathExplainer(
                         host, map, report, checks, targets, client, tester, health, rules);
@@ -88,13 +102,20 @@ public final class Diagnostics {
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         this.handler =
                 new DiagnosticHandler(
-                        host, map, checks, client, explainer, ping, matrix, rules, ruleList);
+                        new JoinPortCheck(host, map, client),
+                        checks,
+                        client,
+                        explainer,
+                        ping,
+                        matrix,
+                        rules,
+                        ruleList);
         var entryPoint = new EntryPointCheck(host, client, proxies);
         this.doctor =
                 new Doctor(host, map, filter, names, client, health, fastPath, devices, entryPoint);
     }
 
-    public Health health() {
+    public HealthAssessor health() {
         return health;
     }
 

@@ -7,6 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.status.HealthAssessor;
+import warren.agent.diagnostics.status.PeerSummary;
+import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.problem.Refusal;
@@ -26,7 +30,7 @@ record PathMatrix(
         GossipLoop gossip,
         StatusReport report,
         DiagnosticClient client,
-        Health health) {
+        HealthAssessor health) {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     List<MatrixRow> collect(MatrixRequest request) throws IOException {

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.status.PeerSummary;
+import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -44,7 +47,7 @@ record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient cl
 
     private List<PingReport.Hop> behind(Member relay, Member peer) throws IOException {
         MemberQuestion request = MemberQuestion.about(Ask.PING, peer.id().toString(), null);
-        byte[] response = client.request(relay, request, PathExplainer.REQUEST_TIMEOUT);
+        byte[] response = client.request(relay, request, DiagnosticClient.REQUEST_TIMEOUT);
         return response == null ? List.of() : Message.read(PingReport.class, response).hops();
     }
 
@@ -54,7 +57,7 @@ record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient cl
         while (sent < PINGS && sent - micros.size() < LOST) {
             long beforeNanos = host.nanoTime();
             sent++;
-            if (host.isAnswering(address, PathExplainer.PING_TIMEOUT)) {
+            if (host.isAnswering(address, DiagnosticClient.PING_TIMEOUT)) {
                 micros.add((host.nanoTime() - beforeNanos) / 1000);
             }
         }

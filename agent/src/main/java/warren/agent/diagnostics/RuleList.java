@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.AsyncResult;
+import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -104,7 +106,7 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
                         : client.request(
                                 member,
                                 MemberQuestion.about(MemberQuestion.Ask.RULES, "", addresses),
-                                PathExplainer.REQUEST_TIMEOUT);
+                                DiagnosticClient.REQUEST_TIMEOUT);
         try {
             return response == null ? null : Message.readList(ContainerRule.class, response);
         } catch (MalformedJsonException _) {

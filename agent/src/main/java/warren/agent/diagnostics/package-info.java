@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Reports the node's state and explains faults: `status`, `peers`, `addresses`, `why`, `ping` and
-/// `doctor`. It reads what other components publish, and changes nothing. Each node checks its own
-/// end of a path, and agents exchange the results through the tunnel.
+/// Reports the node's state and explains faults. `status`, `why`, `doctor` and the metrics have a
+/// package each. This package connects them, and implements `ping` and the web view's matrix.
 @NullMarked
 package warren.agent.diagnostics;
 

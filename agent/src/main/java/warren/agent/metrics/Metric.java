@@ -52,7 +52,7 @@ public enum Metric {
             "Unix time of the last handshake, or 0", "device", "public_key");
 
     final String help;
-    final List<String> labels;
+    public final List<String> labels;
 
     Metric(String help, String... labels) {
         this.help = help;

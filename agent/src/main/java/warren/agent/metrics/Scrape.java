@@ -42,23 +42,23 @@ public final class Scrape implements MetricsRoute.Body {
     }
 
     /// Values with equal labels are summed.
-    void add(Metric metric, Number value, String... labels) {
+    public void add(Metric metric, Number value, String... labels) {
         samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>())
                 .merge(Labels.of(metric.labels, List.of(labels)), value.doubleValue(), Double::sum);
     }
 
     /// Adds one sample per entry to a metric that has one label.
-    void addAll(Metric metric, Map<String, ? extends Number> byLabel) {
+    public void addAll(Metric metric, Map<String, ? extends Number> byLabel) {
         byLabel.forEach((label, value) -> add(metric, value, label));
     }
 
-    void info(Metric metric, String... labels) {
+    public void info(Metric metric, String... labels) {
         add(metric, 1, labels);
     }
 
     /// Adds a metric with many series. They are created when it is written, so that only one such
     /// metric is in memory at a time.
-    void defer(Metric metric, Supplier<Map<Labels, Double>> series) {
+    public void defer(Metric metric, Supplier<Map<Labels, Double>> series) {
         deferred.put(metric, series);
     }
 

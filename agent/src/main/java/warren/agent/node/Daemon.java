@@ -16,18 +16,18 @@ import warren.agent.api.CniResponse;
 import warren.agent.api.NodeApi;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
-import warren.agent.diagnostics.LocalHealth;
+import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
+import warren.agent.key.KeyRotation;
 import warren.agent.metrics.MetricsListener;
 import warren.agent.metrics.Scrape;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.problem.Refusal;
-import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -131,8 +131,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     private void adopt(JoinedNode node) {
-        node.components().health.addSingle(LocalHealth.Check.STATE, () -> stateProblem);
-        node.components().health.addSingle(LocalHealth.Check.AGENT, metricsListener::problem);
+        node.components().health.addSingle(HostChecks.Check.STATE, () -> stateProblem);
+        node.components().health.addSingle(HostChecks.Check.AGENT, metricsListener::problem);
         joined = node;
     }
 

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import warren.agent.config.AgentConfig;
-import warren.agent.diagnostics.DoctorReport;
+import warren.agent.diagnostics.doctor.DoctorReport;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;

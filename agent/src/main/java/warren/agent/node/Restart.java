@@ -3,9 +3,9 @@ package warren.agent.node;
 
 import java.io.IOException;
 import warren.agent.host.Host;
+import warren.agent.key.KeyRotation;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
-import warren.agent.reconcile.KeyRotation;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.node.Instance;

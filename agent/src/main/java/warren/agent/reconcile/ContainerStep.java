@@ -40,23 +40,23 @@ public final class ContainerStep {
         publish();
     }
 
-    Containers containers() {
+    public Containers containers() {
         return containers;
     }
 
     /// The name that an address's owner publishes for it; null if there is none. Thread-safe.
-    @Nullable String nameOf(IpAddress address) {
+    public @Nullable String nameOf(IpAddress address) {
         return names.nameOf(address);
     }
 
-    void publish() {
+    public void publish() {
         AddressUse use =
                 new AddressUse(containers.allocations(), containers.hostAddress(), conflicts);
         map.update(local -> local.withContainers(containers.all()).withAddresses(use));
     }
 
     /// Publishes new DNS names at once, even during a pass, and returns whether any has changed.
-    boolean setNames(Map<String, ContainerNames> next) {
+    public boolean setNames(Map<String, ContainerNames> next) {
         boolean changed = containers.setNames(next);
         if (changed) {
             map.update(local -> local.withContainers(containers.all()));

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.access.Admissions;
 import warren.agent.container.Container;
+import warren.agent.device.gateway.GatewayStep;
+import warren.agent.fastpath.steering.FastPathStep;
 import warren.agent.feature.NodeCore;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import warren.agent.access.AccessControl;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.key.KeyRotation;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PathLoop;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.access.GrantExchange;
 import warren.agent.access.GrantMessage;
 import warren.agent.container.Container;
+import warren.agent.device.gateway.GatewayStep;
 import warren.agent.feature.NodeCore;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
@@ -203,14 +204,14 @@ public final class Reconciler {
     }
 
     /// Publishes this node's record between passes. Called on the loop.
-    void announce() {
+    public void announce() {
         pass.announce();
     }
 
     /// Configures a container that has just got its link. Called on the loop.
     ///
     /// @throws IOException if the ruleset does not cover it, so that it must be detached
-    void attached(Container container) throws IOException {
+    public void attached(Container container) throws IOException {
         if (!tryPartialPass(Scope.CONTAINERS, container)) {
             pass.run(Scope.RULESET, container, new ArrayList<>()); // a full pass throws nothing
             fullPass();
@@ -219,7 +220,7 @@ public final class Reconciler {
     }
 
     /// Updates the ruleset after containers have lost their links. Called on the loop.
-    void detached() {
+    public void detached() {
 
         partialPass(Scope.CONTAINERS);
         grants.poll(host.nanoTime());

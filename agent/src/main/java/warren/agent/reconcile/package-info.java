@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The loop that compares the actual state of the kernel and the tunnel with the desired state, and
-/// applies the difference. Nothing else changes the kernel while a node runs.
+/// Applies the network map to the kernel and the tunnel. [Pass] has the order of the phases, and
+/// [Reconciler] decides when a pass runs.
 @NullMarked
 package warren.agent.reconcile;
 

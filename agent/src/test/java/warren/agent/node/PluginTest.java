@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.attach.Attachments;
 import warren.agent.names.Names;
-import warren.agent.reconcile.Attachments;
 
 /// A single node in memory, whose agent has had time to settle, for tests of container engine
 /// plugins.

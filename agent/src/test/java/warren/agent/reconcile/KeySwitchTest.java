@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import warren.agent.key.KeyRotation;
+import warren.agent.key.KeySwitch;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.node.NodeId;

@@ -25,6 +25,7 @@ import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.fastpath.FastPath;
+import warren.agent.fastpath.steering.FastPathStep;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.device.gateway;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
+import warren.agent.device.LastEndpoints;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.net.Endpoint;
+
+/// Checks the devices of this node. Changes nothing. Thread-safe; blocks for up to a second.
+///
+/// @param observe brings the sessions up to date
+/// @param port the UDP port for devices
+public record DeviceChecks(
+        Host host, DeviceSessions sessions, LastEndpoints endpoints, Loop.Task observe, int port) {
+    /// Leaves time to respond to the member that asks.
+    private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
+
+    /// A device must answer most of the small pings. With more loss, TCP transfers stall.
+    private static final int SMALL_PINGS = 20;
+
+    private static final int MOST = SMALL_PINGS / 2 + 1;
+
+    /// Several, so that chance loss is not reported as a size limit.
+    private static final int LARGE_PINGS = 3;
+
+    /// A device as its gateway sees it.
+    ///
+    /// @param connected describes it if there is no problem
+    public record State(String connected, @Nullable Finding finding) {}
+
+    /// @param testable whether it accepts packets from this node's address
+    /// @param target whether it has to answer pings. A device that only sends need not
+    public State state(Device device, boolean testable, boolean target) throws IOException {
+        observe.run();
+        DeviceSessions.Session session = sessions.of(device);
+        String title = "device " + device.name() + " (" + device.address() + ")";
+        Long age = session.ageSeconds(host.instant());
+        String connected = title + " had a handshake " + age + " s ago";
+        Finding problem = null;
+        Endpoint last = endpoints.of(device);
+        if (age == null && last != null) {
+            problem =
+                    ProblemCode.DEVICE_UNREACHABLE.of(
+                            title
+                                    + " has had no handshake since its gateway's tunnel restarted; it last connected from "
+                                    + last,
+                            "a device whose tunnel is on reconnects within 3 min of the restart; after that, "
+                                    + advice());
+        } else if (!session.isConnected(host.instant())) {
+            problem =
+                    ProblemCode.DEVICE_UNREACHABLE.of(
+                            title
+                                    + (age == null
+                                            ? " has not connected"
+                                            : " has not connected for " + age / 60 + " min"),
+                            advice());
+        } else if (testable) {
+            problem = ping(device, connected, target);
+        }
+        return new State(connected, problem);
+    }
+
+    private @Nullable Finding ping(Device device, String connected, boolean target) {
+        int replies = host.ping(device.address(), SMALL_PINGS, MOST, 0, PING_TIMEOUT);
+        if (replies == 0) {
+            return target
+                    ? ProblemCode.DEVICE_UNREACHABLE.of(
+                            connected + ", but does not answer pings",
+                            "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
+                    : null;
+        }
+        if (replies < MOST) {
+            return ProblemCode.DEVICE_UNREACHABLE.of(
+                    "%s, but answers only %d of %d pings"
+                            .formatted(connected, replies, SMALL_PINGS),
+                    "unless the device limits pings, look for packet loss between the device and its gateway");
+        }
+        return host.ping(device.address(), LARGE_PINGS, 1, NodeNetwork.DEVICE_MTU, PING_TIMEOUT) > 0
+                ? null
+                : ProblemCode.DEVICE_UNREACHABLE.of(
+                        "%s and answers small pings, but none of %d bytes, so transfers hang"
+                                .formatted(connected, NodeNetwork.DEVICE_MTU),
+                        "let UDP packets of 1360 bytes pass between the device and its gateway");
+    }
+
+    private String advice() {
+        return "check that its tunnel is on, and that UDP "
+                + port
+                + " at the `Endpoint` in its file reaches its gateway";
+    }
+
+    /// Only a handshake proves that the port is reachable.
+    public CheckResult port(List<Device> devices) {
+        long connected =
+                devices.stream().filter(it -> sessions.of(it).isConnected(host.instant())).count();
+        String count =
+                connected + " of " + devices.size() + " devices had a handshake in the last 3 min";
+        return connected > 0
+                ? CheckResult.passed("UDP " + port, count)
+                : CheckResult.inconclusive(
+                        "UDP " + port,
+                        count + "; this port must be open to them in any upstream firewall");
+    }
+}

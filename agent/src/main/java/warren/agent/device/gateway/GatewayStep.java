@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.device.gateway;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
+import warren.agent.device.DeviceSessions;
+import warren.agent.device.Devices;
+import warren.agent.device.LastEndpoints;
+import warren.agent.host.Host;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.LocalState;
+import warren.agent.port.PortTable;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.agent.tunnel.DeviceWriter;
+import warren.agent.tunnel.Tunnel;
+import warren.agent.tunnel.TunnelLink;
+import warren.control.Finding;
+import warren.linux.route.Link;
+import warren.net.DeviceConfig;
+import warren.net.DeviceState;
+import warren.net.PeerState;
+
+/// Keeps the map's devices current, and runs their WireGuard interface while there are any. Its
+/// failures affect only devices, so they do not fail a pass. Confined to the reconcile loop, except
+/// for the methods that return problems.
+public final class GatewayStep {
+    private static final Logger LOG = System.getLogger(GatewayStep.class.getName());
+
+    private final Host host;
+    private final Kernel kernel;
+    private final LiveMap map;
+    private final Devices devices;
+    private final DeviceSessions sessions;
+    private final LastEndpoints endpoints;
+    private final GatewayPeers peers;
+    private final int port;
+    private final @Nullable Finding portConflict;
+    private final Tunnel tunnel;
+
+    private volatile @Nullable Finding fileProblem;
+    private volatile @Nullable Finding tunnelProblem;
+
+    /// Whether the interface may still have the peer of a device that was removed or has expired.
+    private volatile boolean revoking;
+
+    public GatewayStep(
+            Host host,
+            Kernel kernel,
+            LiveMap map,
+            Devices devices,
+            DeviceSessions sessions,
+            LastEndpoints endpoints,
+            PortTable ports) {
+        this.host = host;
+        this.kernel = kernel;
+        this.map = map;
+        this.devices = devices;
+        this.sessions = sessions;
+        this.endpoints = endpoints;
+        this.peers = new GatewayPeers(endpoints);
+        this.port = ports.devicePort();
+        this.portConflict = ports.devicePortConflict();
+        this.tunnel = host.tunnel().forDevices();
+        publish(); // a request may load the ruleset before the first pass
+    }
+
+    /// Puts the devices that have not expired into the map.
+    public void publish() {
+        try {
+            devices.refresh(host.instant());
+            fileProblem = null;
+        } catch (IOException e) {
+            fileProblem = describe(e);
+        }
+        revoking |= !Set.copyOf(devices.all()).containsAll(map.get().local().devices());
+        map.update(local -> local.withDevices(devices.all()));
+    }
+
+    /// Whether a full pass is needed at once.
+    public boolean isDue() {
+        return tunnel.isReplacing() || devices.anyHasExpired(host.instant());
+    }
+
+    /// Whether a later pass has to try again.
+    public boolean isWaiting() {
+        return fileProblem != null || tunnelProblem != null;
+    }
+
+    /// Starts, configures or stops the devices' interface.
+    public void apply(Snapshot snapshot) {
+        try {
+            if (map.get().local().devices().isEmpty() || mustYieldPort()) {
+                stop(snapshot.link(NodeNetwork.DEVICE_LINK));
+            } else {
+                TunnelLink link = new TunnelLink(tunnel, kernel);
+                link.prepare(snapshot, devices.key());
+                Link _ = link.mark(snapshot, tunnel.ensure());
+                configure();
+            }
+            tunnelProblem = mustYieldPort() ? portConflict : null;
+            revoking = false;
+        } catch (IOException e) {
+            tunnelProblem = describe(e);
+        }
+    }
+
+    /// If `port` is set to the devices' port, the node's own tunnel takes precedence.
+    private boolean mustYieldPort() {
+        return portConflict != null && !map.get().local().devices().isEmpty();
+    }
+
+    private void stop(@Nullable Link link) throws IOException {
+        recordSessions(List.of());
+        if (tunnel.isStarting() || (link != null && Snapshot.isOurs(link))) {
+            tunnel.remove();
+            deleteLink(); // a process takes a moment to exit
+        }
+    }
+
+    private void deleteLink() throws IOException {
+        Link link = kernel.link(NodeNetwork.DEVICE_LINK);
+        if (link != null && Snapshot.isOurs(link)) {
+            kernel.apply(new Change.DeleteLink(link.index()));
+        }
+    }
+
+    /// Removes revoked peers even if the pass has failed before [#apply]. If a peer cannot be
+    /// removed, all devices are disconnected. A pass also fails if the devices' interface holds the
+    /// tunnel's port.
+    public void afterPass() {
+        try {
+            if (revoking || mustYieldPort()) {
+                apply(kernel.snapshot());
+            }
+            if (revoking) {
+                deleteLink();
+                revoking = false;
+            }
+        } catch (IOException e) {
+            tunnelProblem = describe(e);
+        }
+    }
+
+    /// Why a removed device may still connect, now or after a restart; null if none can.
+    public @Nullable Finding removalProblem() {
+        return revoking ? tunnelProblem : fileProblem;
+    }
+
+    private void configure() throws IOException {
+        DeviceState state = tunnel.state();
+        try {
+            recordSessions(state.peers());
+            List<Device> admitted = map.get().local().admittedDevices();
+            DeviceConfig change =
+                    DeviceConfig.unchanged()
+                            .withListenPort(port)
+                            .withPeers(peers.changes(admitted, state.peers(), host.nanoTime()));
+            DeviceWriter.apply(
+                    tunnel,
+                    Objects.equals(devices.key(), state.privateKey())
+                            ? change
+                            : change.withPrivateKey(devices.key()));
+        } finally {
+            state.destroy();
+        }
+    }
+
+    private void recordSessions(List<PeerState> actual) {
+        sessions.update(actual);
+        if (fileProblem == null) { // the devices of a damaged file may return
+            endpoints.update(devices.all(), sessions, host.nanoTime());
+        }
+    }
+
+    /// Reads the devices' handshakes and traffic.
+    public void observe() {
+        if (map.get().local().devices().isEmpty()) {
+            return;
+        }
+        try {
+            DeviceState state = tunnel.state();
+            recordSessions(state.peers());
+            state.destroy();
+        } catch (IOException e) { // the next pass repairs or reports it
+            LOG.log(Level.DEBUG, "cannot read the devices reason={0}", e.getMessage());
+        }
+    }
+
+    private static Finding describe(IOException e) {
+        Finding cause =
+                ProblemException.finding(e, ProblemCode.DEVICES_FAILED, "the agent retries");
+        return ProblemCode.DEVICES_FAILED.of(cause.cause(), cause.remedy());
+    }
+
+    /// Why the interface does not match the devices; null if it does.
+    public @Nullable Finding tunnelProblem() {
+        return tunnelProblem;
+    }
+
+    /// Why the file does not match the devices; null if it does.
+    public @Nullable Finding fileProblem() {
+        return fileProblem;
+    }
+
+    public List<Finding> problems() {
+        List<Finding> found = new ArrayList<>();
+        Stream.of(fileProblem, tunnelProblem, tunnel.replacementProblem())
+                .flatMap(Stream::ofNullable)
+                .forEach(found::add);
+        LocalState local = map.get().local();
+        for (Device device : local.devices()) {
+            if (!local.isAdmitted(device)) {
+                found.add(
+                        ProblemCode.ADDRESS_CONFLICT.of(
+                                "device %s is disconnected, because its address %s is also used elsewhere"
+                                        .formatted(device.name(), device.address()),
+                                "remove it, add it again and import the new file"));
+            }
+        }
+        return found;
+    }
+}

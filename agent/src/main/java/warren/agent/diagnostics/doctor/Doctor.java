@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.doctor;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.Device;
+import warren.agent.device.gateway.DeviceChecks;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.status.HealthAssessor;
+import warren.agent.diagnostics.status.HealthReport;
+import warren.agent.diagnostics.status.RestrictedNetworks;
+import warren.agent.diagnostics.why.PathEndInspector;
+import warren.agent.diagnostics.why.PathVerdict;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
+import warren.agent.names.Names;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.control.ContainerStatus;
+import warren.control.Explanation;
+import warren.control.FastPathStatus;
+import warren.control.Finding;
+import warren.control.MemberQuestion;
+import warren.control.MemberQuestion.Ask;
+import warren.control.Message;
+import warren.control.PathSide;
+import warren.control.PeerCount;
+import warren.control.Step;
+import warren.net.IpAddress;
+import warren.net.WebSocketUrl;
+import warren.tunnel.relay.RelayOptions;
+
+/// Reports every health check, and adds the tests that are too expensive for `status`. Changes
+/// nothing. Thread-safe; blocks for some seconds.
+public record Doctor(
+        Host host,
+        LiveMap map,
+        PacketFilter filter,
+        Names names,
+        DiagnosticClient client,
+        HealthAssessor health,
+        Supplier<FastPathStatus> fastPath,
+        DeviceChecks devices,
+        EntryPointCheck entryPoint) {
+    /// How many members are asked how they see this node.
+    private static final int SAMPLED_PEERS = 3;
+
+    public Explanation run() {
+        HealthReport assessment = health.reassess();
+        DoctorReport report = new DoctorReport(map.get().own().name());
+        assessment.local().forEach(report::add);
+        PeerCount count = assessment.count();
+        report.add(
+                new CheckResult(
+                        "peers",
+                        count.connected() + " of " + count.total() + " peers connected",
+                        count.connected() > 0,
+                        assessment.remote()));
+        // A problem that stops the tunnel would fail these tests too, and they would name a false
+        // cause.
+        if (CheckResult.findingsOf(assessment.local()).stream()
+                .noneMatch(each -> ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL)) {
+            test(report);
+        }
+        return report.finish("this host and its network meet Warren's requirements");
+    }
+
+    private void test(DoctorReport report) {
+        String here = map.get().own().name();
+        if (!report.has(ProblemCode.RULESET_OUTDATED)) {
+            report.testNftables(filter);
+        }
+        List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
+        if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
+            testJoinPort(report, map.get());
+            WebSocketUrl url = map.get().own().entryPoint();
+            if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) {
+                report.add(entryPoint.run(url));
+            }
+        }
+        for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
+            long ahead = side.clockMillis() - host.instant().toEpochMilli();
+            Finding skew = PathVerdict.skew(side.node(), ahead);
+            report.add(CheckResult.of("clock", "in sync with " + side.node(), skew));
+        }
+        report.add(nat(map.get()));
+        if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
+            vxlan(map.get()).forEach(result -> report.addTest(here, result));
+        }
+        report.add(mtu(map.get()));
+        FastPathStatus fast = fastPath.get();
+        boolean asConfigured = fast.active() || fast.mode().equals("off");
+        report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
+        List<Device> all = map.get().local().devices();
+        if (!all.isEmpty()) {
+            report.add(devices.port(all));
+        }
+        if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
+            names.check().forEach(result -> report.addTest(here, result));
+        }
+    }
+
+    /// Members in restricted networks are asked only if there are no others.
+    private void testJoinPort(DoctorReport report, NetworkMap now) {
+        List<Member> connected = client.connected();
+        List<Member> preferred =
+                connected.stream().filter(it -> !RestrictedNetworks.isRestricted(now, it)).toList();
+        List<Member> candidates = preferred.isEmpty() ? connected : preferred;
+        List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
+        boolean restricted = RestrictedNetworks.isRestricted(now);
+        List<Step> attempts =
+                request(asked, Ask.KNOCK, restricted ? null : JoinPortCheck.NO_NAT, Step.class);
+        for (Step step :
+                JoinPortCheck.interpret(
+                        now.own().name(), attempts, restricted || preferred.isEmpty())) {
+            report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
+        }
+    }
+
+    /// Asks other members about this node.
+    private <T extends Record & Message> List<T> request(
+            List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
+        MemberQuestion request = MemberQuestion.about(ask, map.get().own().id().toString(), target);
+        List<T> responses = new ArrayList<>();
+        for (var response : client.requestAll(members, request, DiagnosticClient.REQUEST_TIMEOUT)) {
+            try {
+                responses.add(Message.read(type, response.json()));
+            } catch (IOException _) {
+                // The member runs another release.
+            }
+        }
+        return responses;
+    }
+
+    /// The names of those that this node reaches over WebSocket.
+    private static List<String> entryPoints(NetworkMap now) {
+        return now.peers().stream()
+                .filter(
+                        it ->
+                                now.path(it.id()) instanceof SelectedPath.WebSocket path
+                                        && path.isToEntryPoint())
+                .map(it -> it.record().name())
+                .toList();
+    }
+
+    /// Whether this node is behind a NAT, and if so which members relay for it.
+    private CheckResult nat(NetworkMap now) {
+        String entryPoints = String.join(" and ", entryPoints(now));
+        if (!entryPoints.isEmpty()) {
+            return CheckResult.inconclusive(
+                    "UDP",
+                    "gets no reply from "
+                            + entryPoints
+                            + ", so traffic uses WebSocket, which is slower");
+        }
+        String nat = PathEndInspector.nat(now.paths());
+        if (nat == null) {
+            return client.connected().isEmpty()
+                    ? CheckResult.inconclusive("NAT", "no other node to test with")
+                    : CheckResult.passed("NAT", "no peer sees this node behind a NAT");
+        }
+        String relays =
+                now.view().members().stream()
+                        .map(Member::id)
+                        .filter(now.own().content().relays()::contains)
+                        .map(now::name)
+                        .collect(Collectors.joining(" and "));
+        return relays.isEmpty()
+                ? CheckResult.inconclusive(
+                        "NAT",
+                        nat
+                                + "; it has no relay, which peers behind NAT may need; open UDP "
+                                + RelayOptions.PORT
+                                + " on a node that all nodes can reach")
+                : CheckResult.passed(
+                        "NAT", nat + "; if hole punching fails, traffic is relayed by " + relays);
+    }
+
+    /// Whether VXLAN reaches the peers for which it is selected.
+    private List<CheckResult> vxlan(NetworkMap now) {
+        List<Member> near =
+                client.connected().stream()
+                        .filter(it -> now.usesVxlan(it.id()))
+                        .limit(SAMPLED_PEERS)
+                        .toList();
+        MemberQuestion echo = MemberQuestion.about(Ask.ECHO, "", null);
+        List<CheckResult> results = new ArrayList<>();
+        for (var response : client.requestAll(near, echo, DiagnosticClient.REQUEST_TIMEOUT)) {
+            String name = response.sender().record().name();
+            Finding blocked =
+                    ProblemCode.VXLAN_BLOCKED.of(
+                            "VXLAN to " + name + " is blocked",
+                            "open the port between the nodes, or run `warren trust SUBNET --remove`");
+            Finding problem = isReached(response) ? null : blocked;
+            results.add(CheckResult.of("UDP 4789", "VXLAN reaches " + name, problem));
+        }
+        return results;
+    }
+
+    /// Whether the node's address in the overlay network answers. It is routed like a container's.
+    private boolean isReached(DiagnosticClient.Response response) {
+        try {
+            String address = Message.read(ContainerStatus.class, response.json()).address();
+            return address.isEmpty()
+                    || host.isAnswering(IpAddress.parse(address), DiagnosticClient.PING_TIMEOUT);
+        } catch (IOException | IllegalArgumentException _) {
+            return true; // the member runs another release, so this proves nothing
+        }
+    }
+
+    private CheckResult mtu(NetworkMap now) {
+        List<NodeId> connected = client.connected().stream().map(Member::id).toList();
+        if (connected.isEmpty()) {
+            return CheckResult.inconclusive("MTU", "there is no path to measure");
+        }
+        NodeId narrowest = Collections.min(connected, Comparator.comparingInt(now::mtu));
+        int mtu = now.mtu(narrowest);
+        String path = "the path MTU to " + now.name(narrowest) + " is " + mtu + " bytes";
+        Finding small =
+                ProblemCode.MTU_TOO_SMALL.of(
+                        path + " in the tunnel, too small for IPv6, so packets are fragmented",
+                        "raise the underlay MTU to 1360 or more");
+        return CheckResult.of(
+                "MTU",
+                path + (connected.size() > 1 ? ", the lowest of all paths" : ""),
+                mtu < HostNetwork.MIN_MTU ? small : null);
+    }
+}

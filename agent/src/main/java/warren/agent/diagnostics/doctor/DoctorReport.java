@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.doctor;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.firewall.NftFeature;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.Step;
+
+/// Collects the output of `warren doctor`.
+public final class DoctorReport {
+    private final String node;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    public DoctorReport(String node) {
+        this.node = node;
+    }
+
+    public void add(CheckResult check) {
+        steps.addAll(Steps.of(node, check));
+        findings.addAll(check.findings());
+    }
+
+    /// Adds a test that is repeated for several peers or containers. Each kind of failure becomes
+    /// one finding.
+    ///
+    /// @param by the node that ran it
+    void addTest(String by, CheckResult test) {
+        steps.addAll(Steps.of(by, test));
+        test.findings().stream()
+                .filter(it -> findings.stream().noneMatch(known -> known.code().equals(it.code())))
+                .forEach(findings::add);
+    }
+
+    /// Loads a trial ruleset. That starts a process, so `status` does not do it.
+    public void testNftables(PacketFilter filter) {
+        try {
+            Set<NftFeature> missing = filter.checkSupport();
+            add(CheckResult.passed("nftables", "the kernel and `nft` accept the ruleset"));
+            missing.forEach(it -> add(CheckResult.inconclusive("nftables", it.absence())));
+        } catch (IOException e) {
+            String reason = String.valueOf(e.getMessage());
+            addTest(node, CheckResult.failed("nftables", ProblemCode.RULESET_FAILED, reason));
+        }
+    }
+
+    boolean has(ProblemCode code) {
+        return code.isIn(findings);
+    }
+
+    public Explanation finish(String healthy) {
+        List<Step> bad = steps.stream().filter(Step::isBad).toList();
+        if (bad.isEmpty()) {
+            return new Explanation(true, healthy, steps, findings);
+        }
+        Step first = bad.getFirst();
+        String checks = bad.size() == 1 ? "1 check" : bad.size() + " checks";
+        String verdict = "%s failed. %s: %s".formatted(checks, first.about(), first.text());
+        return new Explanation(false, verdict, steps, findings);
+    }
+}

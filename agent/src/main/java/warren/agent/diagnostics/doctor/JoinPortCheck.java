@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.doctor;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import warren.agent.diagnostics.remote.AsyncResult;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.status.RestrictedNetworks;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.map.LiveMap;
+import warren.agent.member.Rejoiner;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.control.Step;
+import warren.net.IpAddress;
+
+/// Connects to another node's join port on request, and interprets other members' attempts to
+/// connect to this node's join port. A failed attempt shows that the port is blocked only if
+/// the network of neither node can explain the failure. Thread-safe.
+public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
+    /// For a TCP connection.
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(800);
+
+    /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
+    public static final String NO_NAT = "no-nat";
+
+    /// Connects to a node's join port, at the addresses in its signed record.
+    public Step connectTo(Member node, boolean withoutNat) throws IOException {
+        HostNetwork here;
+        try (Kernel kernel = host.openKernel()) {
+            here = new HostNetwork(kernel.snapshot());
+        }
+        List<HostPort> all =
+                Rejoiner.addresses(node.record()).stream()
+                        .filter(each -> !each.isLiteral() || here.reaches(each.address()))
+                        .toList();
+        String about = "TCP " + node.record().content().joinPort();
+        List<AsyncResult<Boolean>> tried =
+                all.stream().map(each -> client.async(() -> isOpen(each, here))).toList();
+        AsyncResult.await(host, tried, CONNECT_TIMEOUT);
+        for (int i = 0; i < all.size(); i++) {
+            if (Boolean.TRUE.equals(tried.get(i).value())) {
+                return Step.good(name(), about, "this node can connect to " + all.get(i));
+            }
+        }
+        if (all.isEmpty()) {
+            return Step.unknown(
+                    name(), about, "this node has no route to any address of the other node");
+        }
+        if (!withoutNat && !node.record().content().relays().isEmpty()) {
+            return Step.unknown(
+                    name(),
+                    about,
+                    "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
+                            .formatted(name(), node.record().name()));
+        }
+        if (RestrictedNetworks.isRestricted(map.get())
+                && all.stream().noneMatch(it -> it.isLiteral() && here.isNear(it.address()))) {
+            return Step.unknown(
+                    name(),
+                    about,
+                    "%s cannot connect to %s at %s, but the network of %1$s may block that port"
+                            .formatted(name(), node.record().name(), all));
+        }
+        return Step.bad(
+                name(),
+                about,
+                ("%s cannot connect to %s at %s; open that port on %2$s, which nodes"
+                                + " need to join and rejoin")
+                        .formatted(name(), node.record().name(), all));
+    }
+
+    /// At another site the same private address may be this host's own.
+    private boolean isOpen(HostPort at, HostNetwork here) {
+        try {
+            InetAddress to = InetAddress.getByName(at.host());
+            if (HostNetwork.isLocal(to) || here.has(IpAddress.of(to))) {
+                return false;
+            }
+            host.dial(to, at.port()).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private String name() {
+        return map.get().own().name();
+    }
+
+    /// Makes the failures that prove nothing inconclusive.
+    ///
+    /// @param restricted whether this node or the members that were asked are in a restricted
+    ///     network
+    static List<Step> interpret(String self, List<Step> attempts, boolean restricted) {
+        boolean open = attempts.stream().anyMatch(it -> it.state() == Step.State.GOOD);
+        if (!open && !restricted) {
+            return attempts;
+        }
+        String reason =
+                open
+                        ? "though another node can"
+                        : "which NAT or a restricted network at either end can explain";
+        return attempts.stream()
+                .map(it -> it.isBad() ? inconclusive(it, self, reason) : it)
+                .toList();
+    }
+
+    private static Step inconclusive(Step failed, String self, String reason) {
+        return Step.unknown(
+                failed.node(),
+                failed.about(),
+                "%s cannot connect to %s, %s".formatted(failed.node(), self, reason));
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.remote;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+
+/// The result of work on another thread. Not a `Future`: waiting uses the host's clock, which may
+/// be simulated.
+public final class AsyncResult<T> {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private volatile @Nullable T value;
+    private volatile boolean done;
+
+    void set(@Nullable T result) {
+        value = result;
+        done = true;
+    }
+
+    /// Null until there is a result.
+    public @Nullable T value() {
+        return value;
+    }
+
+    /// The results that are ready within the timeout.
+    public static <T> List<T> collect(Host host, List<AsyncResult<T>> all, Duration timeout) {
+        await(host, all, timeout);
+        return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
+    }
+
+    private boolean isDone() {
+        return done;
+    }
+
+    /// Waits until all are done, or the timeout expires.
+    public static void await(Host host, List<? extends AsyncResult<?>> all, Duration timeout) {
+        host.await(() -> all.stream().allMatch(AsyncResult::isDone), POLL_NANOS, timeout.toNanos());
+    }
+}

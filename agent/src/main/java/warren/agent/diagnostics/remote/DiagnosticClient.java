@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.DiagnosticDatagram;
+import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
+import warren.agent.peer.PathLoop;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.control.MemberQuestion;
+
+/// Looks up other members and sends them diagnostic requests. Thread-safe.
+public record DiagnosticClient(
+        Host host, LiveMap map, PathLoop paths, DiagnosticTransport transport) {
+    /// A handshake and a ping around the world take less.
+    public static final Duration PING_TIMEOUT = Duration.ofMillis(800);
+
+    public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
+
+    public @Nullable Member find(Predicate<Member> which) {
+        return map.get().view().members().stream().filter(which).findFirst().orElse(null);
+    }
+
+    /// @param id in hex, as in requests
+    public @Nullable Member find(String id) {
+        return find(member -> member.id().toString().equals(id));
+    }
+
+    /// The members that are alive and have a working session with this node.
+    public List<Member> connected() {
+        Instant now = host.instant();
+        return map.get().peers().stream()
+                .filter(it -> it.state() == MemberState.ALIVE)
+                .filter(it -> paths.contact(it.id()).isConnected(now))
+                .toList();
+    }
+
+    /// @return null if no response arrived in time
+    public byte @Nullable [] request(Member member, MemberQuestion request, Duration timeout) {
+        return transport.request(member.address(), request.json(), timeout);
+    }
+
+    /// A response and its sender.
+    public record Response(Member sender, String text) {
+        public byte[] json() {
+            return text.getBytes(UTF_8);
+        }
+    }
+
+    /// Sends a request to several members in parallel. Those that do not respond are omitted.
+    public List<Response> requestAll(
+            List<Member> members, MemberQuestion request, Duration timeout) {
+        List<AsyncResult<Response>> all =
+                members.stream().map(it -> async(() -> response(it, request, timeout))).toList();
+        return AsyncResult.collect(host, all, timeout.plusMillis(100));
+    }
+
+    private @Nullable Response response(Member member, MemberQuestion request, Duration timeout) {
+        byte[] json = request(member, request, timeout);
+        return json == null ? null : new Response(member, new String(json, UTF_8));
+    }
+
+    /// Whether a datagram of this length reaches the member, and one of the same length returns.
+    ///
+    /// @param length without IP and UDP headers
+    public boolean echoes(Member member, int length, Duration timeout) {
+        byte[] request = DiagnosticDatagram.echo(length);
+        return transport.request(member.address(), request, timeout) != null;
+    }
+
+    /// Starts work on its own thread.
+    public <T> AsyncResult<T> async(Supplier<@Nullable T> work) {
+        AsyncResult<T> result = new AsyncResult<>();
+        host.start("why", () -> result.set(work.get()));
+        return result;
+    }
+}

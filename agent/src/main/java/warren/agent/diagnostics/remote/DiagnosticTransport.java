@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.remote;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.AgentSocket;
+import warren.agent.host.DiagnosticDatagram;
+import warren.agent.host.Host;
+import warren.net.IpAddress;
+
+/// Exchanges requests and responses with other members' agents, over UDP inside the tunnel.
+/// Thread-safe.
+public final class DiagnosticTransport {
+    private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
+
+    /// How many requests are handled at once. Further ones are dropped, and their senders retry.
+    private static final int MAX_CONCURRENT = 16;
+
+    /// How many of them may come from one member.
+    private static final int MAX_PER_MEMBER = 4;
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
+
+    /// Handles requests. Called on any thread; may block.
+    public interface Handler {
+        /// @return null to send no response
+        byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException;
+    }
+
+    private record RequestId(IpAddress peer, long number) {}
+
+    private final Host host;
+
+    private final Handler handler;
+    private final AtomicLong numbers;
+    private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
+    private final Set<RequestId> inProgress = ConcurrentHashMap.newKeySet();
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
+    private final AgentSocket socket;
+
+    public DiagnosticTransport(Host host, AgentSocket socket, Handler handler) {
+        this.host = host;
+        this.socket = socket;
+        this.handler = handler;
+        this.numbers = new AtomicLong(host.random().nextLong());
+        socket.subscribe(this::receive);
+    }
+
+    /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.
+    ///
+    /// @return null if no response arrived in time
+    byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
+        RequestId id = new RequestId(member, numbers.getAndIncrement());
+        byte[] datagram = DiagnosticDatagram.request(id.number, request);
+        long deadlineNanos = host.nanoTime() + timeout.toNanos();
+        responses.put(id, new byte[0]);
+        BooleanSupplier answered = () -> Objects.requireNonNull(responses.get(id)).length > 0;
+        long leftNanos = timeout.toNanos();
+        while (leftNanos > 0
+                && !answered.getAsBoolean()
+                && !Thread.currentThread().isInterrupted()) {
+            socket.send(member, datagram);
+            host.await(answered, POLL_NANOS, Math.min(leftNanos, REPEAT_NANOS));
+            leftNanos = deadlineNanos - host.nanoTime();
+        }
+        byte[] response = responses.remove(id);
+        return response == null || response.length == 0 ? null : response;
+    }
+
+    private void receive(IpAddress from, byte[] datagram) {
+        boolean response = DiagnosticDatagram.isResponse(datagram);
+        if (!response && !DiagnosticDatagram.isRequest(datagram)) {
+            return;
+        }
+        RequestId id = new RequestId(from, DiagnosticDatagram.number(datagram));
+        byte[] content = DiagnosticDatagram.json(datagram);
+        if (response) {
+            responses.computeIfPresent(id, (_, _) -> content);
+        } else if (inProgress.add(id)) {
+            long fromPeer = inProgress.stream().filter(it -> it.peer.equals(from)).count();
+            if (fromPeer <= MAX_PER_MEMBER && permits.tryAcquire()) {
+                host.start("diagnostic", () -> handle(id, content));
+            } else {
+                inProgress.remove(id);
+            }
+        }
+    }
+
+    private void handle(RequestId id, byte[] request) {
+        try {
+            byte[] response = handler.handle(id.peer, request);
+            if (response != null) {
+                socket.send(id.peer, DiagnosticDatagram.response(id.number, response));
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    Level.DEBUG,
+                    "diagnostic request failed from={0} reason={1}",
+                    id.peer,
+                    e.getMessage());
+        } finally {
+            inProgress.remove(id);
+            permits.release();
+        }
+    }
+}

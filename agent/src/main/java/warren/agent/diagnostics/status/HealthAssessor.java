@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.map.LiveMap;
+import warren.agent.map.SelectedPath;
+import warren.agent.member.GossipLoop;
+import warren.agent.peer.PathLoop;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+
+/// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
+/// this. Thread-safe.
+public final class HealthAssessor {
+    /// How many silent peers are tested and named: the latest, so that long-dead members hide no
+    /// new fault.
+    private static final int TESTED = 4;
+
+    /// A test takes over a second, so its result is reused for a tenth of the time that the peer
+    /// has been silent, within these limits.
+    private static final long MIN_REUSE_MILLIS = 1000;
+
+    private static final long MAX_REUSE_MILLIS = 30_000;
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private final LiveMap map;
+    private final PathLoop paths;
+    private final HostChecks local;
+    private final PeerTester tester;
+    private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
+
+    /// When silent peers last passed a test. Gossip takes seconds to notice a recovery, and would
+    /// date a second outage from the start of the first.
+    private final Map<NodeId, Instant> answered = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+
+    public HealthAssessor(
+            Host host,
+            GossipLoop gossip,
+            LiveMap map,
+            PathLoop paths,
+            HostChecks local,
+            PeerTester tester) {
+        this.host = host;
+        this.gossip = gossip;
+        this.map = map;
+        this.paths = paths;
+        this.local = local;
+        this.tester = tester;
+    }
+
+    /// Reuses recent test results.
+    public HealthReport assess() {
+        return assess(this::isRecent);
+    }
+
+    /// Tests the silent peers again.
+    public HealthReport reassess() {
+        return assess(_ -> false);
+    }
+
+    /// Uses the last test results and refreshes them in the background. A silent peer without a
+    /// result counts as unreachable.
+    public HealthReport assessWithoutWaiting() {
+        Connections connections = connections();
+        List<SilentPeer> named = select(connections);
+        List<PeerEvidence> known = new ArrayList<>();
+        for (SilentPeer silentPeer : named) {
+            PeerEvidence last = results.get(silentPeer.id());
+            if (last != null
+                    && (last.hasFailedCheck() || !last.tested().isBefore(silentPeer.since()))) {
+                known.add(last);
+            }
+        }
+        if (known.stream().filter(each -> ageMillis(each) < MAX_REUSE_MILLIS).count() < named.size()
+                && refreshing.compareAndSet(false, true)) {
+            host.start("health", () -> refresh(named));
+        }
+        known.sort(Comparator.comparing(PeerEvidence::handle));
+        return HealthReport.of(local.results(), connections, known, relayed(connections));
+    }
+
+    private void refresh(List<SilentPeer> named) {
+        try {
+            test(named, this::isRecent);
+        } finally {
+            refreshing.set(false);
+        }
+    }
+
+    private HealthReport assess(Predicate<PeerEvidence> reusable) {
+        Connections connections = connections();
+        List<PeerEvidence> tested = test(select(connections), reusable);
+        return HealthReport.of(local.results(), connections, tested, relayed(connections));
+    }
+
+    /// Selects the peers to test, and discards the results of all others.
+    private List<SilentPeer> select(Connections connections) {
+        List<SilentPeer> named = connections.silent().reversed().stream().limit(TESTED).toList();
+        results.keySet().retainAll(named.stream().map(SilentPeer::id).toList());
+        answered.keySet().retainAll(results.keySet());
+        return named;
+    }
+
+    private List<PeerEvidence> test(List<SilentPeer> named, Predicate<PeerEvidence> reusable) {
+        List<PeerEvidence> tested = new ArrayList<>();
+        List<SilentPeer> untested = new ArrayList<>();
+        for (SilentPeer silentPeer : named) {
+            PeerEvidence known = results.get(silentPeer.id());
+            if (known != null && reusable.test(known)) {
+                tested.add(known);
+            } else {
+                untested.add(silentPeer);
+            }
+        }
+        for (PeerEvidence fresh : tester.testAll(untested)) {
+            results.put(fresh.id(), fresh);
+            noteAnswer(fresh);
+            tested.add(fresh);
+        }
+        tested.sort(Comparator.comparing(PeerEvidence::handle));
+        return tested;
+    }
+
+    private void noteAnswer(PeerEvidence peer) {
+        if (peer.has(PeerEvidence.Fact.AGENT_REPLY)) {
+            answered.put(peer.id(), peer.tested());
+        }
+    }
+
+    /// Assesses this host and at most one peer, which the caller has tested. Later assessments
+    /// reuse that test.
+    public HealthReport assessWith(@Nullable PeerEvidence peer) {
+        if (peer != null) {
+            results.replace(peer.id(), peer);
+            noteAnswer(peer);
+        }
+        Connections connections = connections();
+        return HealthReport.of(
+                local.results(),
+                new Connections(connections.count(), List.of()),
+                Stream.ofNullable(peer).toList(),
+                relayed(connections));
+    }
+
+    private List<String> relayed(Connections connections) {
+        Set<NodeId> silent =
+                connections.silent().stream().map(SilentPeer::id).collect(Collectors.toSet());
+        return map.get().peers().stream()
+                .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
+                .map(each -> each.record().name())
+                .sorted()
+                .toList();
+    }
+
+    /// The peers that are dead or have stopped answering. Sends nothing.
+    public List<NodeId> silentPeers() {
+        return connections().silent().stream().map(SilentPeer::id).toList();
+    }
+
+    public SilentPeer silentPeer(Member peer) {
+        return connections().silent().stream()
+                .filter(each -> each.id().equals(peer.id()))
+                .findFirst()
+                .orElse(new SilentPeer(peer, host.instant()));
+    }
+
+    private long ageMillis(PeerEvidence known) {
+        return Duration.between(known.tested(), host.instant()).abs().toMillis();
+    }
+
+    private boolean isRecent(PeerEvidence known) {
+        long silentMillis = Duration.between(known.silentPeer().since(), known.tested()).toMillis();
+        return ageMillis(known) < Math.clamp(silentMillis / 10, MIN_REUSE_MILLIS, MAX_REUSE_MILLIS);
+    }
+
+    private Connections connections() {
+        Map<NodeId, Long> unanswered = gossip.status().unanswered();
+        return Connections.of(
+                        map.get().peers(),
+                        paths::contact,
+                        unanswered,
+                        map.get()::carriesTraffic,
+                        host.instant(),
+                        host.nanoTime())
+                .after(answered);
+    }
+
+    /// A selected relay is not enough: it is also tried when no path works at all.
+    private boolean isRelayed(NodeId peer) {
+        SelectedPath path = map.get().path(peer);
+        return path != null
+                && path.isIndirect()
+                && paths.contact(peer).isConnectedAt(path.endpoints().getFirst(), host.instant());
+    }
+}

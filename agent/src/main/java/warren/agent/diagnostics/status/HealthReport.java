@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.NodeId;
+import warren.control.Finding;
+import warren.control.PeerCount;
+
+/// This node's health at one moment. Pure.
+///
+/// @param local the checks of this host
+/// @param remote the problems with peers that no local check explains
+/// @param causes why each tested peer does not answer
+/// @param tolerated drops at the tunnel's port that explain no silent peer. They are not among the
+///     findings, except as the reason for relaying
+public record HealthReport(
+        PeerCount count,
+        List<CheckResult> local,
+        List<Finding> remote,
+        Map<NodeId, Finding> causes,
+        List<Finding> tolerated) {
+    /// @param relayed the names of the peers that answer through a relay
+    static HealthReport of(
+            List<CheckResult> checks,
+            Connections connections,
+            List<PeerEvidence> tested,
+            List<String> relayed) {
+        List<Finding> own = CheckResult.findingsOf(checks);
+        PeerCount count = connections.count();
+        Map<NodeId, Finding> causes = new LinkedHashMap<>();
+        for (PeerEvidence peer : tested) {
+            new PeerCause(peer, own, count.connected() > 0)
+                    .find()
+                    .ifPresent(cause -> causes.put(peer.id(), cause));
+        }
+        int connected =
+                count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
+        boolean excluded = ProblemCode.EVICTED.isIn(own) || ProblemCode.SECRET_OUTDATED.isIn(own);
+        List<Finding> drops =
+                own.stream().filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches).toList();
+        List<Finding> tolerated = Collections.disjoint(drops, causes.values()) ? drops : List.of();
+        List<Finding> remote =
+                causes.values().stream().filter(cause -> !own.contains(cause)).distinct().toList();
+        return new HealthReport(
+                excluded
+                        ? new PeerCount(count.total(), 0, 0)
+                        : new PeerCount(count.total(), connected, count.idle()),
+                checks.stream().map(check -> relevant(check, tolerated, relayed)).toList(),
+                summarise(remote, connections, tested),
+                causes,
+                tolerated);
+    }
+
+    private static CheckResult relevant(
+            CheckResult check, List<Finding> tolerated, List<String> relayed) {
+        String healthy = check.summary();
+        List<Finding> findings = new ArrayList<>();
+        for (Finding finding : check.findings()) {
+            if (!tolerated.contains(finding)) {
+                findings.add(finding);
+            } else if (relayed.isEmpty()) {
+                healthy = TunnelDrops.harmless(finding);
+            } else {
+                findings.add(TunnelDrops.relaying(finding, relayed));
+            }
+        }
+        return new CheckResult(check.about(), healthy, findings);
+    }
+
+    private static List<Finding> summarise(
+            List<Finding> found, Connections connections, List<PeerEvidence> tested) {
+        List<SilentPeer> silent = connections.silent();
+        boolean anyConnected = tested.stream().anyMatch(PeerEvidence::isConnected);
+        if (found.size() > 1
+                && silent.size() == connections.count().total()
+                && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
+                && tested.stream().noneMatch(it -> it.isConnected() || it.route() != null)) {
+            // The fault is probably near this node, so do not suggest forgetting the others.
+            return List.of(
+                    ProblemCode.PEER_UNREACHABLE.of(
+                            "no other node has answered since "
+                                    + PeerCause.TIME.format(silent.getLast().since())
+                                    + ", and the cause is unknown",
+                            "if they are running, check this node's network and any upstream firewalls"
+                                    + (tested.getFirst().has(PeerEvidence.Fact.NO_ENTRY_POINT)
+                                            ? PeerCause.ENTRY_POINT
+                                            : "")
+                                    + PeerCause.RECONNECT));
+        }
+        List<Finding> all = new ArrayList<>(found);
+        int untested = silent.size() - tested.size();
+        if (untested > 0 && (!found.isEmpty() || tested.isEmpty() || anyConnected)) {
+            String some = untested == 1 ? "1 peer does" : untested + " peers do";
+            String who = tested.isEmpty() ? some : "and " + untested + " more peers do";
+            all.add(
+                    ProblemCode.PEER_UNREACHABLE.of(
+                            who + " not answer",
+                            "`warren peers` lists all, and `warren why NODE` tests one"));
+        }
+        return all;
+    }
+
+    public List<Finding> findings() {
+        return Stream.concat(CheckResult.findingsOf(local).stream(), remote.stream()).toList();
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.TunnelHealth;
+import warren.agent.problem.NameList;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+
+/// Describes paths that reach a running peer, but do not carry its traffic. Pure.
+public final class PathFaults {
+    private static final int NAMED = 5;
+
+    private PathFaults() {}
+
+    /// @param silence says which peer has not answered
+    /// @param alternative further advice, or empty
+    static Finding filtered(String silence, String alternative) {
+        return ProblemCode.TUNNEL_FILTERED.of(
+                silence
+                        + " through the tunnel, though its agent answers other UDP packets on the same port",
+                "run `warren doctor` there; if that finds no local cause, something between the nodes filters WireGuard, so allow it in their firewalls"
+                        + alternative);
+    }
+
+    static Finding smallOnly(String peer, String alternative) {
+        return ProblemCode.MTU_BLACK_HOLE.of(
+                "only small packets pass between this node and "
+                        + peer
+                        + ", so transfers hang (path MTU black hole)",
+                "let UDP packets of 1360 bytes pass between the nodes" + alternative);
+    }
+
+    static Finding lossy(String peer, String alternative) {
+        return ProblemCode.PACKET_LOSS.of(
+                "many packets between this node and " + peer + " are lost",
+                "check the network between the nodes for overload and for limits on UDP"
+                        + alternative);
+    }
+
+    /// A WebSocket connection drops packets only when its queue is full.
+    static Finding overloaded(String peer) {
+        return ProblemCode.PACKET_LOSS.of(
+                "the WebSocket connection between this node and " + peer + " loses many packets",
+                "check the network and any proxy between the nodes for overload");
+    }
+
+    /// The problem of a node with `transport = websocket`; null if it has an entry point or no
+    /// peers.
+    public static @Nullable Finding missingEntryPoint(NetworkMap map) {
+        return map.peers().isEmpty() || map.view().hasEntryPoint()
+                ? null
+                : ProblemCode.NO_ENTRY_POINT.of(
+                        "this node has `transport = websocket`, but knows no entry point",
+                        "remove that setting and restart the agent" + PeerCause.ENTRY_POINT);
+    }
+
+    /// One finding for each kind of fault that keeps peers on a relay or on WebSocket.
+    public static List<Finding> detours(NetworkMap map) {
+        Map<TunnelHealth, List<String>> peers = new EnumMap<>(TunnelHealth.class);
+        map.paths()
+                .paths()
+                .forEach(
+                        (id, path) -> {
+                            if (path.avoided() != null
+                                    && path.selected().isIndirect()
+                                    && map.carriesTraffic(id)) {
+                                peers.computeIfAbsent(path.avoided(), _ -> new ArrayList<>())
+                                        .add(map.name(id));
+                            }
+                        });
+        return peers.entrySet().stream().map(it -> detour(it.getKey(), it.getValue())).toList();
+    }
+
+    private static Finding detour(TunnelHealth fault, List<String> peers) {
+        String action =
+                switch (fault) {
+                    case SMALL_ONLY -> "drops large UDP packets";
+                    case LOSSY -> "drops most UDP packets";
+                    default -> "filters WireGuard";
+                };
+        return ProblemCode.FILTER_FORCES_RELAY.of(
+                "something %s on the direct path to %s, so traffic takes a slower path"
+                        .formatted(action, NameList.of(peers, NAMED)),
+                "correct that, and Warren returns to the direct path; or set `transport = websocket` on the node behind the filter, if the cluster has an entry point");
+    }
+}

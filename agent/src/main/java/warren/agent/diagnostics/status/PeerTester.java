@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import static warren.agent.diagnostics.remote.DiagnosticClient.PING_TIMEOUT;
+import static warren.agent.diagnostics.remote.DiagnosticClient.REQUEST_TIMEOUT;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.AsyncResult;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.status.PeerEvidence.Fact;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.SelectedPath;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.Rejoiner;
+import warren.agent.member.SharedAddresses;
+import warren.agent.peer.Contact;
+import warren.agent.peer.PathLoop;
+import warren.agent.peer.PublicAddresses;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Epoch;
+import warren.control.Finding;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.PathSide;
+import warren.linux.route.Link;
+import warren.linux.route.Route;
+import warren.net.IpAddress;
+
+/// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
+public record PeerTester(
+        Host host,
+        LiveMap map,
+        GossipLoop gossip,
+        PathLoop paths,
+        Rejoiner rejoiner,
+        DiagnosticClient client,
+        int tunnelPort) {
+    /// A peer that answers within this time skips the other tests.
+    private static final Duration QUICK = Duration.ofMillis(200);
+
+    /// How many members are asked to forward a request.
+    private static final int FORWARDERS = 3;
+
+    /// The tunnel's counters are at most this old.
+    private static final Duration COUNTER_DELAY = Duration.ofSeconds(6);
+
+    /// A running peer sends a gossip ping or a handshake within this time.
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(15);
+
+    private static final int SHORT_ID = 8;
+
+    List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
+        List<AsyncResult<PeerEvidence>> all =
+                silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
+        return AsyncResult.collect(host, all, Duration.ofSeconds(12));
+    }
+
+    /// @param target a container that the peer should check too
+    public PeerEvidence test(SilentPeer silentPeer, @Nullable IpAddress target) {
+        Member peer = silentPeer.member();
+        Set<Fact> facts = ConcurrentHashMap.newKeySet();
+        List<AsyncResult<?>> running = new ArrayList<>();
+        running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
+        AsyncResult.await(host, running, QUICK);
+        AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
+        running.add(direct);
+        AsyncResult<PathSide> forwarded = new AsyncResult<>();
+        SharedAddresses shared = new SharedAddresses(map.get().view(), peer);
+        Set<String> unresolved = new ConcurrentSkipListSet<>();
+        Supplier<@Nullable Boolean> probe = () -> null;
+        Finding route = null;
+        Finding detour = null;
+        addKnownFacts(silentPeer, facts);
+        try (Kernel kernel = host.openKernel()) {
+            if (!facts.contains(Fact.AGENT_REPLY)) {
+                IpAddress address = peer.address();
+                running.add(
+                        check(
+                                facts,
+                                Fact.PING_REPLY,
+                                () -> host.isAnswering(address, PING_TIMEOUT)));
+                forwarded = client.async(() -> askThroughOthers(peer));
+                running.add(forwarded);
+                probe = paths.test(peer.id());
+                Snapshot snapshot = kernel.snapshot();
+                route = route(kernel, snapshot, peer);
+                detour = detour(kernel, snapshot, peer);
+                HostNetwork here = new HostNetwork(snapshot);
+                if (EntryPointCause.needsEntryPoint(peer, answering(), map.get(), here)) {
+                    facts.add(Fact.NEEDS_ENTRY_POINT);
+                }
+                for (HostPort at : joinAddresses(peer, here)) {
+                    boolean viaRouter =
+                            !at.address().equals(address)
+                                    && RestrictedNetworks.mayRouterRefuse(
+                                            peer.record().content(),
+                                            at.address(),
+                                            RestrictedNetworks.usesEntryPoint(map.get())
+                                                    && !here.isNear(at.address()));
+                    if (!shared.isAnothers(at)) {
+                        running.add(client.async(() -> facts.addAll(connect(at, viaRouter))));
+                    }
+                }
+                for (HostPort at : peer.record().content().endpoints()) {
+                    // A name whose lookup does not finish in time stays in the set.
+                    if (!at.isLiteral() && unresolved.add(at.host())) {
+                        running.add(
+                                client.async(
+                                        () -> resolves(at.host()) && unresolved.remove(at.host())));
+                    }
+                }
+            }
+        } catch (IOException _) {
+            // Fewer facts leave the cause unknown.
+        }
+        AsyncResult.await(host, running, REQUEST_TIMEOUT.plus(QUICK));
+        Boolean replied = probe.get();
+        if (replied != null) {
+            facts.add(replied ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
+        }
+        if (route == null
+                && forwarded.value() == null
+                && Collections.disjoint(
+                        facts,
+                        Set.of(Fact.PROBE_REPLY, Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED))) {
+            route = detour;
+        }
+        PathSide side = direct.value();
+        if (side != null) {
+            facts.add(Fact.AGENT_REPLY);
+        }
+        int port =
+                peer.record().content().endpoints().stream()
+                        .mapToInt(HostPort::port)
+                        .findFirst()
+                        .orElse(tunnelPort);
+        return new PeerEvidence(
+                silentPeer,
+                host.instant(),
+                handle(peer),
+                port,
+                facts,
+                route,
+                rejoiner.explain(peer.id()),
+                List.copyOf(unresolved),
+                silentRelays(peer),
+                shared.successor(),
+                side == null ? forwarded.value() : side);
+    }
+
+    private List<String> silentRelays(Member peer) {
+        NetworkMap now = map.get();
+        List<NodeId> relays = peer.record().content().relays();
+        return relays.stream().anyMatch(now::carriesTraffic)
+                ? List.of()
+                : relays.stream().map(now::name).toList();
+    }
+
+    private List<Member> answering() {
+        Set<NodeId> silent = gossip.status().unanswered().keySet();
+        return client.connected().stream().filter(it -> !silent.contains(it.id())).toList();
+    }
+
+    /// Starts a test that adds `fact` if it passes.
+    private AsyncResult<Boolean> check(Set<Fact> facts, Fact fact, BooleanSupplier test) {
+        return client.async(() -> test.getAsBoolean() && facts.add(fact));
+    }
+
+    private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
+        return parse(client.request(peer, sideRequest(target), REQUEST_TIMEOUT));
+    }
+
+    private @Nullable PathSide askThroughOthers(Member peer) {
+        List<Member> others =
+                client.connected().stream()
+                        .filter(each -> !each.id().equals(peer.id()))
+                        .limit(FORWARDERS)
+                        .toList();
+        List<DiagnosticClient.Response> answers =
+                client.requestAll(
+                        others, sideRequest(null).by(peer.id().toString()), REQUEST_TIMEOUT);
+        return answers.isEmpty() ? null : parse(answers.getFirst().json());
+    }
+
+    private MemberQuestion sideRequest(@Nullable IpAddress target) {
+        return MemberQuestion.about(
+                MemberQuestion.Ask.SIDE,
+                map.get().own().id().toString(),
+                target == null ? null : target.toString());
+    }
+
+    private static @Nullable PathSide parse(byte @Nullable [] response) {
+        try {
+            return response == null ? null : Message.read(PathSide.class, response);
+        } catch (MalformedJsonException _) {
+            return null;
+        }
+    }
+
+    private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {
+        NodeRecord peer = silentPeer.member().record();
+        Contact contact = paths.contact(peer.id());
+        boolean receiving =
+                contact.hasReceived()
+                        && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL));
+        if (receiving && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))) {
+            facts.add(Fact.STILL_SENDING);
+        }
+        switch (map.get().tunnelHealth(peer.id())) {
+            case ECHOES_DROPPED -> facts.add(Fact.ECHOES_DROPPED);
+            case FILTERED -> facts.add(Fact.FILTERED);
+            case SMALL_ONLY -> facts.add(Fact.SMALL_ONLY);
+            case LOSSY -> facts.add(Fact.LOSSY);
+            case PRESUMED, WITHOUT_AGENT, SILENT -> {}
+        }
+        if (map.get().path(peer.id()) instanceof SelectedPath.WebSocket path && path.by() == null) {
+            facts.add(Fact.OVER_WEBSOCKET);
+        }
+        if (!map.get().view().hasEntryPoint()) {
+            facts.add(Fact.NO_ENTRY_POINT);
+        }
+        // A node behind NAT advertises a private address first, and then the NAT's.
+        if (map.get().paths().nat() != null
+                && peer.content().endpoints().stream()
+                        .limit(1)
+                        .noneMatch(PublicAddresses::isPublic)) {
+            facts.add(Fact.BOTH_BEHIND_NAT);
+        }
+        if (Collections.disjoint(
+                gossip.keyring().epochs().stream().map(Epoch::tag).toList(),
+                peer.content().epochs())) {
+            facts.add(Fact.NO_COMMON_SECRET);
+        }
+    }
+
+    private @Nullable Finding route(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
+        Finding underlay =
+                UnderlayRoutes.problem(
+                        kernel,
+                        peer.record().name(),
+                        peer.record().content().endpoints(),
+                        map.get().path(peer.id()));
+        return underlay != null
+                ? underlay
+                : RouteLookup.of(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
+                        .finding();
+    }
+
+    /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
+    private static @Nullable Finding detour(Kernel kernel, Snapshot snapshot, Member peer)
+            throws IOException {
+        for (HostPort each : peer.record().content().endpoints()) {
+            Route route = each.isLiteral() ? kernel.routeTo(each.address()) : null;
+            Link link = route == null ? null : snapshot.link(route.link());
+            if (link != null
+                    && !Snapshot.isOurs(link)
+                    && Set.of("tun", "wireguard").contains(String.valueOf(link.kind()))) {
+                return ProblemCode.PEER_UNREACHABLE.of(
+                        "%s has not answered, and the cause is unknown: this host sends to %s through the VPN interface %s"
+                                .formatted(peer.record().name(), each.host(), link.name()),
+                        "check that VPN with `ping "
+                                + each.host()
+                                + "`, and that the peer's host is running");
+            }
+        }
+        return null;
+    }
+
+    /// Behind NAT, the peer's addresses may belong to a router or to another host here, whose reply
+    /// would prove nothing.
+    private static List<HostPort> joinAddresses(Member peer, HostNetwork here) {
+        NodeContent content = peer.record().content();
+        List<HostPort> all =
+                new ArrayList<>(List.of(HostPort.of(peer.address(), content.joinPort())));
+        Rejoiner.addresses(peer.record()).stream()
+                .filter(at -> at.isLiteral() && !here.has(at.address()))
+                .filter(at -> !HostNetwork.isLocal(at.address().toInetAddress()))
+                .filter(at -> content.relays().isEmpty() || here.isNear(at.address()))
+                .forEach(all::add);
+        return all;
+    }
+
+    private static boolean resolves(String name) {
+        try {
+            return InetAddress.getAllByName(name).length > 0;
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+
+    private Set<Fact> connect(HostPort at, boolean viaRouter) {
+        try {
+            host.dial(at.address().toInetAddress(), at.port()).close();
+            return Set.of(Fact.JOIN_PORT_OPEN);
+        } catch (ConnectException _) {
+            return viaRouter ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
+        } catch (IOException _) {
+            return Set.of();
+        }
+    }
+
+    private String handle(Member peer) {
+        NetworkMap now = map.get();
+        String name = peer.record().name();
+        boolean shared =
+                now.own().name().equals(name)
+                        || now.peers().stream()
+                                .filter(each -> !each.id().equals(peer.id()))
+                                .anyMatch(each -> each.record().name().equals(name));
+        return shared ? shortId(peer.id()) : name;
+    }
+
+    static String shortId(NodeId id) {
+        return id.toString().substring(0, SHORT_ID);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import warren.agent.host.Host;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.RouteChecks;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.NodeAddress;
+import warren.control.Finding;
+
+/// Keeps the result of [RouteChecks] until the kernel reports a change, because they read several
+/// routes per member. Thread-safe.
+public final class RouteHealth {
+    /// In case an event is lost.
+    private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Host host;
+    private final ClusterDescriptor cluster;
+    private final BooleanSupplier overlapAllowed;
+    private final AtomicBoolean outdated = new AtomicBoolean(true);
+    private List<Finding> findings = List.of();
+    private long checkedNanos;
+
+    public RouteHealth(Host host, ClusterDescriptor cluster, BooleanSupplier overlapAllowed) {
+        this.host = host;
+        this.cluster = cluster;
+        this.overlapAllowed = overlapAllowed;
+    }
+
+    public void kernelChanged() {
+        outdated.set(true);
+    }
+
+    public synchronized List<Finding> problems() {
+        if (outdated.getAndSet(false) || host.nanoTime() - checkedNanos > MAX_AGE_NANOS) {
+            checkedNanos = host.nanoTime();
+            findings = check();
+        }
+        return findings;
+    }
+
+    private List<Finding> check() {
+        try (Kernel kernel = host.openKernel()) {
+            return RouteChecks.problems(
+                    kernel, NodeAddress.inside(cluster), overlapAllowed.getAsBoolean());
+        } catch (IOException e) {
+            outdated.set(true);
+            return List.of(
+                    ProblemCode.RECONCILE_FAILED.of(
+                            "cannot read this host's routes: " + e.getMessage(),
+                            "restart the agent"));
+        }
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.linux.route.Link;
+import warren.linux.route.Route;
+import warren.net.IpAddress;
+
+/// Where the host sends packets for an address.
+///
+/// @param link null if there is no route
+public record RouteLookup(String address, @Nullable String link, String expected) {
+    public @Nullable Finding finding() {
+        if (expected.equals(link)) {
+            return null;
+        }
+        return ProblemCode.ROUTE_CONFLICT.of(
+                link == null
+                        ? "this host has no route to " + address
+                        : "this host sends packets for %s to %s and not to %s because of another program's route or rule"
+                                .formatted(address, link, expected),
+                "find the conflicting rule or route with `ip rule` and `ip route get "
+                        + address
+                        + "`, and remove it");
+    }
+
+    public static RouteLookup of(Kernel kernel, Snapshot snapshot, IpAddress to, String expected)
+            throws IOException {
+        Route route = kernel.routeTo(to);
+        Link link = route == null ? null : snapshot.link(route.link());
+        return new RouteLookup(to.toString(), link == null ? null : link.name(), expected);
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.map.SharedSubnets;
+import warren.agent.member.MembersView;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeContent;
+import warren.control.Finding;
+import warren.net.IpPrefix;
+
+/// Finds nodes that meant to trust the same LAN as this one, but configured a different subnet.
+/// Pure.
+public final class TrustMismatches {
+    private TrustMismatches() {}
+
+    /// The names of the nodes on these subnets that trust none of them.
+    public static List<String> without(List<IpPrefix> subnets, MembersView view) {
+        return view.members().stream()
+                .filter(member -> member.state() == MemberState.ALIVE)
+                .map(member -> member.record().content())
+                .filter(other -> subnets.stream().noneMatch(other.trusted()::contains))
+                .filter(other -> subnets.stream().anyMatch(subnet -> isOn(subnet, other)))
+                .map(NodeContent::name)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isOn(IpPrefix subnet, NodeContent node) {
+        return SharedSubnets.addresses(node.endpoints()).stream().anyMatch(subnet::contains);
+    }
+
+    /// The peers on trusted subnets that VXLAN does not reach, unless this host's firewall is the
+    /// cause.
+    public static @Nullable Finding vxlanBlocked(NetworkMap map, PacketFilter filter) {
+        String names =
+                map.peers().stream()
+                        .filter(peer -> peer.state() == MemberState.ALIVE)
+                        .filter(peer -> isBlocked(map.paths().paths().get(peer.id())))
+                        .map(peer -> peer.record().name())
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        return names.isEmpty() || ProblemCode.VXLAN_BLOCKED.isIn(filter.drops())
+                ? null
+                : ProblemCode.VXLAN_BLOCKED.of(
+                        "UDP 4789 to "
+                                + names
+                                + " is blocked or filtered, so traffic uses WireGuard although the LAN is trusted",
+                        "open the port there, and allow VXLAN in any firewall between the nodes");
+    }
+
+    private static boolean isBlocked(PathSnapshot.@Nullable Path path) {
+        return path != null && path.vxlanBlocked();
+    }
+
+    /// One finding for each pair of overlapping subnets, naming the peers that trust the second.
+    /// Peers that also share a subnet with this node are skipped.
+    public static List<Finding> findings(MembersView view) {
+        List<IpPrefix> own = view.own().content().trusted();
+        Map<String, List<String>> nodes = new TreeMap<>();
+        for (Member member : view.members()) {
+            NodeContent other = member.record().content();
+            if (member.state() != MemberState.ALIVE
+                    || other.trusted().stream().anyMatch(own::contains)) {
+                continue;
+            }
+            for (IpPrefix ours : own) {
+                for (IpPrefix theirs : other.trusted()) {
+                    if (ours.overlaps(theirs)) {
+                        String both =
+                                "this node trusts " + ours + ", and " + theirs + " is trusted";
+                        nodes.computeIfAbsent(both, _ -> new ArrayList<>()).add(other.name());
+                    }
+                }
+            }
+        }
+        return nodes.entrySet().stream().map(it -> mismatch(it.getKey(), it.getValue())).toList();
+    }
+
+    private static Finding mismatch(String subnets, List<String> nodes) {
+        return ProblemCode.TRUST_MISMATCH.of(
+                subnets + " by " + String.join(", ", nodes) + ": that traffic stays encrypted",
+                "trust the same subnet on all nodes of the LAN");
+    }
+}

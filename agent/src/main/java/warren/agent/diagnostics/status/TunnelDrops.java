@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.List;
+import warren.agent.problem.NameList;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+
+/// Interprets drops at the tunnel's port while peers answer. The counters do not tell whose packets
+/// were dropped, and a firewall may rightly drop those of other hosts.
+public final class TunnelDrops {
+    private static final int NAMED = 4;
+
+    private TunnelDrops() {}
+
+    /// @param relayed the names of the peers that the dropping node reaches only through a relay
+    public static Finding relaying(Finding drops, List<String> relayed) {
+        String names = NameList.of(relayed, NAMED);
+        return new Finding(
+                ProblemCode.FIREWALL_FORCES_RELAY.label(),
+                drops.cause() + ", and traffic with " + names + " needs a relay",
+                drops.remedy(),
+                drops.command(),
+                drops.node());
+    }
+
+    /// Describes drops that explain no problem.
+    public static String harmless(Finding drops) {
+        return drops.cause() + "; they may be unrelated traffic";
+    }
+}

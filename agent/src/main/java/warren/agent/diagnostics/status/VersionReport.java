@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import warren.agent.map.NetworkMap;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.gossip.Unreadable;
+import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.control.Finding;
+import warren.control.VersionCount;
+
+/// Describes the releases in a cluster, and input that this release cannot read.
+public final class VersionReport {
+    private static final int MAX_LISTED = 4;
+
+    private VersionReport() {}
+
+    static List<String> capabilities(NodeRecord record) {
+        return Stream.of(Capability.values())
+                .filter(record::supports)
+                .map(Capability::label)
+                .toList();
+    }
+
+    static List<VersionCount> count(List<Member> peers) {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (Member peer : peers) {
+            counts.merge(Objects.requireNonNullElse(peer.record().version(), ""), 1, Integer::sum);
+        }
+        List<VersionCount> all = new ArrayList<>();
+        counts.forEach((name, n) -> all.add(new VersionCount(name.isEmpty() ? null : name, n)));
+        all.sort(Comparator.comparingInt(VersionCount::count).reversed());
+        return all;
+    }
+
+    public static List<Finding> problems(List<Unreadable> inputs, NetworkMap map) {
+        List<Finding> problems = new ArrayList<>();
+        inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, map)));
+        if (inputs.size() > MAX_LISTED) {
+            problems.add(
+                    ProblemCode.VERSION_MISMATCH.of(
+                            "peers send more that this node cannot read",
+                            "`warren peers` lists all"));
+        }
+        return problems;
+    }
+
+    static Finding describe(Unreadable input, NetworkMap map) {
+        String author = name(input.author(), map);
+        String what =
+                switch (input.kind()) {
+                    case DATAGRAM -> "gossip datagrams";
+                    case RECORD -> "the node record of " + author;
+                };
+        return ProblemCode.VERSION_MISMATCH.of(
+                "cannot read " + what + " sent by " + name(input.sender(), map),
+                "compare `warren --version` here and on " + author + ", and upgrade the older one");
+    }
+
+    private static String name(NodeId id, NetworkMap map) {
+        return map.member(id) == null ? "node " + id : map.name(id);
+    }
+}

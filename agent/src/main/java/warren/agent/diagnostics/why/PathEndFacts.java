@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.device.gateway.DeviceChecks;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.status.RouteLookup;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+import warren.control.Step;
+
+/// What one node finds at its own end of a path. Pure.
+///
+/// @param local the findings of the node's local checks
+/// @param nat describes the NAT between the node and others; null if there is none
+record PathEndFacts(
+        String node,
+        List<Finding> local,
+        @Nullable String nat,
+        List<RouteLookup> routes,
+        List<ContainerState> containers,
+        List<DeviceChecks.State> devices) {
+    /// The result travels in one datagram.
+    private static final int MAX_FINDINGS = 4;
+
+    /// A container as its own node sees it.
+    ///
+    /// @param up whether its interface exists and is up
+    /// @param answers whether it answers a ping from its own node
+    /// @param cause why it does not answer; null if it does, or if that is unknown
+    record ContainerState(
+            String name,
+            String address,
+            String netns,
+            boolean up,
+            boolean answers,
+            @Nullable Finding cause) {
+        String title() {
+            return "container " + name + " (" + address + ")";
+        }
+
+        @Nullable Finding finding() {
+            if (cause != null) {
+                return cause;
+            }
+            if (!up) {
+                return ProblemCode.CONTAINER_DOWN.of(
+                        title() + " has no working interface",
+                        "look at `ip link` in it, or detach it and attach it again");
+            }
+            return answers
+                    ? null
+                    : ProblemCode.CONTAINER_FIREWALL.of(
+                            title()
+                                    + " is attached, but does not answer its own node: the container's firewall drops packets, or its routes are wrong",
+                            "check `nsenter --net="
+                                    + netns
+                                    + " nft list ruleset`, and `ip route` there; reattaching restores its routes");
+        }
+    }
+
+    /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
+    /// and wrong routes silence containers, so only the first of these is reported.
+    List<Finding> findings() {
+        List<Finding> found =
+                new ArrayList<>(
+                        local.stream()
+                                .filter(it -> affectsPaths(it) || affectsDevices(it))
+                                .limit(MAX_FINDINGS)
+                                .toList());
+        if (found.stream().allMatch(ProblemCode.FIREWALL_DROPS_TUNNEL::matches)) {
+            Stream.of(
+                            containers.stream()
+                                    .filter(each -> !each.up || each.cause != null)
+                                    .map(ContainerState::finding),
+                            routes.stream().map(RouteLookup::finding),
+                            containers.stream().map(ContainerState::finding),
+                            devices.stream().map(DeviceChecks.State::finding))
+                    .flatMap(each -> each)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .ifPresent(found::add);
+        }
+        return found;
+    }
+
+    private static boolean affectsPaths(Finding finding) {
+        if (ProblemCode.CONTAINER_DOWN.matches(finding)) {
+            return false; // it may be about any container, and those on the path are in
+            // `containers`
+        }
+        ProblemCode.Impact impact = ProblemCode.impact(finding);
+        return impact == ProblemCode.Impact.TUNNEL || impact == ProblemCode.Impact.CONTAINERS;
+    }
+
+    private boolean affectsDevices(Finding finding) {
+        return !devices.isEmpty()
+                && (ProblemCode.DEVICES_FAILED.matches(finding)
+                        || ProblemCode.FIREWALL_DROPS_DEVICES.matches(finding));
+    }
+
+    /// Drops that are not on the path, such as those of DNS queries.
+    private static boolean isDrop(Finding finding) {
+        return ProblemCode.FIREWALL_DROPS_DNS.matches(finding)
+                || ProblemCode.FIREWALL_DROPS_DEVICES.matches(finding)
+                || ProblemCode.VXLAN_BLOCKED.matches(finding);
+    }
+
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        findings().forEach(each -> steps.add(Steps.of(node, each)));
+        if (steps.isEmpty() && local.stream().noneMatch(PathEndFacts::isDrop)) {
+            steps.add(Step.good(node, "firewall", Steps.NO_DROPS));
+        }
+        for (RouteLookup each : routes) {
+            if (each.finding() == null) {
+                steps.add(
+                        Step.good(
+                                node,
+                                "route",
+                                each.address() + " is reached by " + each.expected()));
+            }
+        }
+        if (nat != null) {
+            steps.add(Step.good(node, "NAT", nat));
+        }
+        for (ContainerState each : containers) {
+            if (each.answers) {
+                steps.add(Step.good(node, "container", each.title() + " answers its own node"));
+            }
+        }
+        for (DeviceChecks.State each : devices) {
+            if (each.finding() == null) { // other nodes look for a step about a container
+                steps.add(Step.good(node, "container", each.connected()));
+            }
+        }
+        return steps;
+    }
+}

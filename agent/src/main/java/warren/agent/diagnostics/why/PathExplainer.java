@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import static warren.agent.diagnostics.remote.DiagnosticClient.PING_TIMEOUT;
+import static warren.agent.diagnostics.remote.DiagnosticClient.REQUEST_TIMEOUT;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.container.Ports;
+import warren.agent.diagnostics.remote.AsyncResult;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.status.HealthAssessor;
+import warren.agent.diagnostics.status.HealthReport;
+import warren.agent.diagnostics.status.PeerEvidence;
+import warren.agent.diagnostics.status.PeerSummary;
+import warren.agent.diagnostics.status.PeerTester;
+import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.diagnostics.why.TargetResolver.Target;
+import warren.agent.host.Host;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.LiveMap;
+import warren.agent.map.PathSnapshot;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.Eviction;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.PathSide;
+import warren.control.RefusedException;
+import warren.control.Step;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// Explains paths that start on this node: tests them, checks both ends, and passes the results to
+/// [PathVerdict]. Thread-safe; blocks for a few seconds.
+public record PathExplainer(
+        Host host,
+        LiveMap map,
+        StatusReport report,
+        PathEndInspector inspector,
+        TargetResolver targets,
+        DiagnosticClient client,
+        PeerTester tester,
+        HealthAssessor health,
+        RuleChecks rules) {
+
+    /// The length of the IPv6 and UDP headers.
+    private static final int HEADERS = 48;
+
+    /// The problems that stop only traffic between nodes.
+    private static final Set<ProblemCode> BETWEEN_NODES =
+            Set.of(
+                    ProblemCode.EVICTED,
+                    ProblemCode.FIREWALL_DROPS_GOSSIP,
+                    ProblemCode.FIREWALL_DROPS_TUNNEL,
+                    ProblemCode.GOSSIP_NOT_LISTENING,
+                    ProblemCode.NO_ENDPOINT,
+                    ProblemCode.NO_ENTRY_POINT,
+                    ProblemCode.NO_UNDERLAY_ROUTE,
+                    ProblemCode.SECRET_OUTDATED);
+
+    /// @param source a container of this node; null for the node itself
+    /// @param to a node, a container or an address
+    public Explanation explain(@Nullable IpAddress source, String to) throws IOException {
+        Target end;
+        try {
+            end = targets.resolve(to);
+        } catch (RefusedException e) {
+            Eviction eviction = targets.eviction(to);
+            if (eviction == null) {
+                throw e;
+            }
+            return bad(
+                    "member",
+                    ProblemCode.EVICTED.of(
+                            eviction.name() + " was evicted from the cluster",
+                            "to rejoin, run `warren leave --force` and `warren join -` there"));
+        }
+        Container sender = sender(source);
+        if (sender != null && map.get().local().addresses().hasConflict(sender)) {
+            return explainLocal(source, null); // none of its packets leave this node
+        }
+        Finding isolation = isolation(source, end);
+        if (isolation != null) {
+            return bad("network", isolation);
+        }
+        return end.node() == null
+                ? explainLocal(source, end.address())
+                : explainRemote(source, end.node(), end.address());
+    }
+
+    /// A finding if the two ends are on networks that are isolated from each other; otherwise null.
+    /// Whether a node reaches its own container depends on the container's routes.
+    private @Nullable Finding isolation(@Nullable IpAddress source, Target end) {
+        IpAddress target = end.address();
+        if (target == null || (source == null && end.node() == null)) {
+            return null;
+        }
+        ContainerNetwork from =
+                source == null ? map.get().cluster().network().common() : network(source);
+        ContainerNetwork to = network(target);
+        if (from.equals(to)) {
+            return null;
+        }
+        return source == null
+                ? closedToNodes(target)
+                : ProblemCode.NETWORKS_ISOLATED.of(
+                        "%s is on the network %s and %s on %s, which are isolated from each other"
+                                .formatted(source, from, target, to),
+                        "connect one container to both, or add a device with --network");
+    }
+
+    private Finding closedToNodes(IpAddress target) {
+        return ProblemCode.NETWORKS_ISOLATED.of(
+                "only containers on the isolated network " + network(target) + " reach " + target,
+                "run `warren why CONTAINER " + target + "`");
+    }
+
+    /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits
+    private ContainerNetwork network(IpAddress container) {
+        return map.get().cluster().network().around(IpAddress.v4((int) container.low()));
+    }
+
+    private Explanation bad(String about, Finding finding) {
+        return new Explanation(
+                false,
+                finding.line(),
+                List.of(Steps.of(own().name(), about, finding)),
+                List.of(finding));
+    }
+
+    private NodeRecord own() {
+        return map.get().own();
+    }
+
+    /// Explains a path that does not leave this node.
+    private Explanation explainLocal(@Nullable IpAddress source, @Nullable IpAddress target)
+            throws IOException {
+        String here = own().name();
+        if (target != null
+                && map.get().container(target) == null
+                && map.get().device(target) == null
+                && !inspector.isHost(target)) {
+            return bad("container", PathVerdict.missing(here, target.toString()));
+        }
+        HealthReport assessment = health.assessWith(null);
+        List<Finding> local = assessment.findings();
+        PathSide side = inspector.check(null, source, target, onLocalPath(local, source, target));
+        List<Step> steps = new ArrayList<>(side.steps());
+        if (!assessment.tolerated().isEmpty()) {
+            // Drops at the tunnel's port are not on this path, but they contradict the step.
+            steps.removeIf(step -> step.text().equals(Steps.NO_DROPS));
+        }
+        if (source == null && target != null && side.findings().isEmpty() && ignoresNode(target)) {
+            return bad("network", closedToNodes(target));
+        }
+        String fine = target == null ? here + " is this node" : target + " answers on " + here;
+        boolean good = side.findings().isEmpty();
+        return new Explanation(
+                good,
+                good ? fine : side.findings().getFirst().on(here).line(),
+                steps,
+                Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
+    }
+
+    /// Omits the problems that cannot affect traffic to a container on this node. A device's
+    /// traffic does cross the underlay.
+    private List<Finding> onLocalPath(
+            List<Finding> findings, @Nullable IpAddress source, @Nullable IpAddress target) {
+        boolean staysOnHost =
+                target != null
+                        && map.get().device(target) == null
+                        && (source == null || map.get().device(source) == null);
+        return staysOnHost
+                ? findings.stream()
+                        .filter(it -> BETWEEN_NODES.stream().noneMatch(code -> code.matches(it)))
+                        .toList()
+                : findings;
+    }
+
+    /// Docker's containers on an isolated network have no route to their node's address.
+    private boolean ignoresNode(IpAddress target) {
+        return map.get().container(target) != null
+                && !network(target).isCommon()
+                && !host.isAnswering(target, PING_TIMEOUT);
+    }
+
+    private Explanation explainRemote(
+            @Nullable IpAddress source, Member peer, @Nullable IpAddress target)
+            throws IOException {
+        int mtu = map.get().mtu(peer.id());
+        // The IPv6 MTU is at least 1280, whatever the path MTU.
+        int size = Math.max(mtu, HostNetwork.MIN_MTU) - HEADERS;
+        AsyncResult<Boolean> large = client.async(() -> client.echoes(peer, size, REQUEST_TIMEOUT));
+        Step.State admitted = target == null ? Step.State.BAD : admitsPing(source, peer, target);
+        boolean pings = admitted != Step.State.BAD;
+        AsyncResult<Boolean> container =
+                client.async(() -> target == null || (pings && reaches(source, target)));
+        PeerEvidence evidence = tester.test(health.silentPeer(peer), target);
+        AsyncResult.await(host, List.of(large, container), REQUEST_TIMEOUT);
+        boolean reached = isTrue(container);
+        if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
+            // Try again: an agent may have just repaired a firewall, and the peer has now counted
+            // any drops.
+            reached = !pings || reaches(source, target);
+            evidence = tester.test(evidence.silentPeer(), target);
+        }
+        // The first large packet may have been lost by chance, or sent before the handshake.
+        boolean passesLarge =
+                isTrue(large)
+                        || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
+                                && client.echoes(peer, size, REQUEST_TIMEOUT));
+        HealthReport assessment = health.assessWith(evidence);
+        List<Finding> local = new ArrayList<>(CheckResult.findingsOf(assessment.local()));
+        local.addAll(assessment.tolerated());
+        PathSide side = inspector.check(peer, source, target, local);
+        PeerSummary summary = report.peer(peer);
+        PathVerdict.Path path =
+                new PathVerdict.Path(
+                        summary.path(),
+                        summary.pathText(map.get()),
+                        mtu,
+                        passesLarge,
+                        reached,
+                        admitted == Step.State.GOOD || (pings && reached),
+                        details(peer, summary));
+        Explanation result =
+                new PathVerdict(side, evidence, assessment, Objects.toString(target, null), path)
+                        .explain();
+        return source != null && map.get().device(source) != null
+                ? requireConnected(result, side)
+                : result;
+    }
+
+    /// Whether the target is meant to answer a ping. If not, its own node's checks have to suffice.
+    private Step.State admitsPing(@Nullable IpAddress source, Member peer, IpAddress target)
+            throws IOException {
+        boolean fromNode = sender(source) == null;
+        if (fromNode && !network(target).isCommon()) {
+            return Step.State.BAD;
+        }
+        Step rule =
+                rules.check(
+                        new Target(null, fromNode ? null : source),
+                        new Target(peer, target),
+                        Ports.PING);
+        return rule == null ? Step.State.GOOD : rule.state();
+    }
+
+    /// No test starts on a device, so a path from it works only if its gateway finds no problem.
+    private static Explanation requireConnected(Explanation fromGateway, PathSide gateway) {
+        return gateway.findings().isEmpty()
+                ? fromGateway
+                : new Explanation(
+                        false,
+                        gateway.findings().getFirst().on(gateway.node()).line(),
+                        fromGateway.steps(),
+                        fromGateway.findings());
+    }
+
+    /// Whether the other side has the container, and finds no fault.
+    private static boolean isFound(@Nullable PathSide other) {
+        return other != null
+                && other.steps().stream().noneMatch(Step::isBad)
+                && other.steps().stream().anyMatch(it -> it.about().equals("container"));
+    }
+
+    /// Only packets from the source container itself pass this host's forwarding rules.
+    private boolean reaches(@Nullable IpAddress source, IpAddress target) {
+        Container from = sender(source);
+        return from == null
+                ? reaches(target)
+                : host.testInside(from.namespacePath(), () -> reaches(target));
+    }
+
+    /// Null if this node has to send the test packets itself, as for a device.
+    private @Nullable Container sender(@Nullable IpAddress source) {
+        return source == null ? null : map.get().container(source);
+    }
+
+    private boolean reaches(IpAddress container) {
+        // Conntrack treats all pings of one agent as one flow, and so do the forwarding counters.
+        host.sendNewFlow(container);
+        return host.isAnswering(container, PING_TIMEOUT);
+    }
+
+    private static boolean isTrue(AsyncResult<Boolean> task) {
+        return Boolean.TRUE.equals(task.value());
+    }
+
+    private List<Step> details(Member peer, PeerSummary summary) {
+        String here = own().name();
+        String there = peer.record().name();
+        Long age = summary.handshakeSeconds(host.instant());
+        return List.of(
+                new Step(
+                        here,
+                        "member",
+                        peer.state() == MemberState.ALIVE ? Step.State.GOOD : Step.State.UNKNOWN,
+                        "gossip lists " + there + " as " + summary.state()),
+                answering(here, peer),
+                age == null
+                        ? Step.unknown(here, "handshake", "no session with " + there)
+                        : Step.good(
+                                here,
+                                "handshake",
+                                "the last handshake with " + there + " was " + age + " s ago"));
+    }
+
+    /// The step that lists which of the peer's endpoints replied to probes.
+    private Step answering(String here, Member peer) {
+        PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
+        Set<Endpoint> answering = path == null ? Set.of() : path.answering();
+        String from = answering.stream().map(Endpoint::toString).collect(Collectors.joining(", "));
+        List<HostPort> known = peer.record().content().endpoints();
+        return answering.isEmpty()
+                ? Step.unknown(
+                        here, "endpoints", known.isEmpty() ? "none" : "no reply from " + known)
+                : Step.good(here, "endpoints", "answers came from " + from);
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import warren.agent.container.AccessRule;
+
+/// The parts of `docker inspect` that determine a container's DNS names and access rules.
+record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
+    /// Docker registers no names on these networks.
+    private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
+
+    /// Where the user has written an access rule.
+    enum RuleSource {
+        NONE,
+        DRIVER_OPTION,
+        /// Has no effect, because the agent sees labels only after the container has started.
+        LABEL
+    }
+
+    /// A connection to a user-defined network.
+    ///
+    /// @param key see [DockerPlugin#key]
+    /// @param names all DNS names, starting with the container's name
+    /// @param links link targets by alias
+    record Endpoint(
+            String key,
+            String networkId,
+            String network,
+            List<String> names,
+            Map<String, String> links,
+            RuleSource ruleSource) {}
+
+    static DockerContainer parse(JsonNode inspect) {
+        String name = baseName(inspect.path("Name").stringValue(""));
+        List<Endpoint> endpoints = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> network :
+                inspect.at("/NetworkSettings/Networks").properties()) {
+            JsonNode endpoint = network.getValue();
+            String id = endpoint.path("EndpointID").stringValue("");
+            if (!id.isEmpty() && !PREDEFINED.contains(network.getKey())) {
+                endpoints.add(
+                        new Endpoint(
+                                DockerPlugin.key(id),
+                                endpoint.path("NetworkID").stringValue(""),
+                                network.getKey(),
+                                names(name, endpoint),
+                                links(endpoint),
+                                ruleSource(inspect, endpoint)));
+            }
+        }
+        return new DockerContainer(
+                name,
+                !inspect.at("/State/Health/Status").stringValue("").equals("unhealthy"),
+                endpoints);
+    }
+
+    private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {
+        if (endpoint.path("DriverOpts").has(AccessRule.OPTION)) {
+            return RuleSource.DRIVER_OPTION;
+        }
+        return inspect.at("/Config/Labels").has(AccessRule.OPTION)
+                ? RuleSource.LABEL
+                : RuleSource.NONE;
+    }
+
+    /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
+    private static List<String> names(String name, JsonNode endpoint) {
+        Set<String> names = new LinkedHashSet<>(List.of(name));
+        for (String field : List.of("DNSNames", "Aliases")) {
+            endpoint.path(field)
+                    .valueStream()
+                    .map(alias -> alias.stringValue(""))
+                    .filter(alias -> !alias.isEmpty())
+                    .forEach(names::add);
+        }
+        return List.copyOf(names);
+    }
+
+    /// A link is `TARGET`, `TARGET:ALIAS` or `/TARGET:/CONTAINER/ALIAS`.
+    private static Map<String, String> links(JsonNode endpoint) {
+        Map<String, String> links = new HashMap<>();
+        for (JsonNode link : endpoint.path("Links")) {
+            String[] parts = link.stringValue("").toLowerCase(Locale.ROOT).split(":", 2);
+            links.put(baseName(parts[parts.length - 1]), baseName(parts[0]));
+        }
+        return links;
+    }
+
+    private static String baseName(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    DockerContainer withHealth(boolean next) {
+        return new DockerContainer(name, next, endpoints);
+    }
+
+    DockerContainer without(String networkId) {
+        return new DockerContainer(
+                name,
+                healthy,
+                endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());
+    }
+}

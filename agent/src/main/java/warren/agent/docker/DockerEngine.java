@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.agent.api.JsonServer;
+import warren.agent.attach.Attachments;
+import warren.agent.container.Container;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.ClusterDescriptor;
+import warren.control.DockerNetwork;
+import warren.control.Finding;
+
+/// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
+/// driver. Public methods are called from any thread.
+public final class DockerEngine implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(DockerEngine.class.getName());
+
+    /// The name of the default network and of the driver, which Docker finds by its socket's name.
+    static final String NAME = "warren";
+
+    static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
+
+    /// Private, so that only root can connect, and under `/run/docker`, which the Docker snap's
+    /// AppArmor profile allows.
+    private static final Path SOCKET_DIRECTORY = Path.of("/run/docker", NAME);
+
+    static final Path SOCKET = SOCKET_DIRECTORY.resolve("driver.sock");
+
+    private final Host host;
+    private final Executor background = Executors.newVirtualThreadPerTaskExecutor();
+    private final NodeFiles files;
+    private final ClusterDescriptor cluster;
+    private final Attachments attachments;
+    private final DockerNetworks networks;
+    private final DockerPlugin plugin;
+    private final DockerApi docker;
+
+    /// Held while the driver is enabled, disabled or stopped.
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /// @param loop runs the watch
+    private record Driver(JsonServer server, DockerWatch watch, Loop loop) {}
+
+    /// Null unless the driver is being served. Replaced under the lock.
+    private volatile @Nullable Driver driver;
+
+    /// @param apiSocket the `docker-socket` setting
+    public DockerEngine(
+            Host host,
+            NodeFiles files,
+            ClusterDescriptor cluster,
+            Attachments attachments,
+            NetworkReplica replica,
+            @Nullable Path apiSocket) {
+        this.host = host;
+        this.files = files;
+        this.cluster = cluster;
+        this.attachments = attachments;
+        this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
+        this.networks = new DockerNetworks(docker, cluster, replica);
+        LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
+        this.plugin = new DockerPlugin(attachments, cluster, leases, background);
+    }
+
+    /// Starts the driver if Docker is enabled.
+    public void start() throws IOException {
+        if (files.isDockerEnabled()) {
+            locked(this::serve);
+        }
+    }
+
+    /// Creates the networks in Docker. Idempotent.
+    public DockerNetwork enable() throws IOException {
+        withDriver(
+                () -> {
+                    networks.reconcile();
+                    files.enableDocker(true);
+                });
+        notifyWatch(DockerWatch::dockerIsActive);
+        return description();
+    }
+
+    /// Removes all of Warren's networks from Docker.
+    public DockerNetwork disable() throws IOException {
+        withDriver(
+                () -> {
+                    networks.removeAll();
+                    files.enableDocker(false);
+                    for (String key : DockerWatch.held(attachments)) {
+                        attachments.release(key);
+                    }
+                });
+        return description();
+    }
+
+    /// Reconciles the networks soon, if Docker is enabled and running. Does not block.
+    public void wake() {
+        notifyWatch(DockerWatch::networksChanged);
+    }
+
+    /// Reconciles the networks before it returns, if Docker is enabled.
+    void reconcileNow() throws IOException {
+        locked(
+                () -> {
+                    if (driver != null) {
+                        networks.reconcile();
+                    }
+                });
+    }
+
+    /// Empty unless Docker is enabled.
+    List<LocalNetwork> localNetworks() throws IOException {
+        return driver == null ? List.of() : networks.list();
+    }
+
+    /// By network name. Empty unless Docker is enabled.
+    Map<String, Finding> networkProblems() {
+        return driver == null ? Map.of() : networks.problems();
+    }
+
+    public List<Finding> problems() {
+        Driver now = driver;
+        if (now == null || !now.watch.isDockerStopped()) {
+            return List.of();
+        }
+        String problem = "Docker is enabled on this node, but is not running";
+        return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
+    }
+
+    public List<Finding> ignoredRules(List<Container> attached) {
+        Driver now = driver;
+        return now == null ? List.of() : now.watch.ignoredRules(attached);
+    }
+
+    /// Without its marker file the Docker driver is not served. Docker's containers stay connected,
+    /// but cannot be restarted.
+    public List<Finding> markerProblems(List<Container> attached) {
+        Path marker = files.directory().path(NodeFiles.DOCKER);
+        // Only Docker attaches containers without identifying their namespace.
+        if (attached.stream().noneMatch(it -> it.namespace() == null) || Files.exists(marker)) {
+            return List.of();
+        }
+        String problem = "Docker containers are attached, but " + marker + " is missing";
+        Finding missing = ProblemCode.STATE_MISSING.of(problem, "enable Docker again");
+        return List.of(missing.withCommand("warren docker enable"));
+    }
+
+    private void notifyWatch(Consumer<DockerWatch> message) {
+        Driver now = driver;
+        if (now != null) {
+            message.accept(now.watch);
+        }
+    }
+
+    private void wakeLoop() {
+        Driver now = driver;
+        if (now != null) {
+            now.loop.offer(() -> now.loop.dueBy(host.nanoTime()));
+        }
+    }
+
+    /// Does not wait for the lock, whose holder may be waiting for the loop to stop.
+    private boolean reconcileNetworks() throws IOException {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            if (driver != null && files.isDockerEnabled()) {
+                networks.reconcileOrFail();
+            }
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Serves the driver during `work`, and afterwards only if Docker is enabled.
+    private void withDriver(Loop.Task work) throws IOException {
+        List<JsonNode> _ = docker.networks(NAME); // install nothing if Docker is unreachable
+        locked(
+                () -> {
+                    try {
+                        serve();
+                        work.run();
+                    } finally {
+                        if (!files.isDockerEnabled()) {
+                            stop();
+                        }
+                    }
+                });
+    }
+
+    /// Call before the node leaves its cluster.
+    ///
+    /// @param force whether to continue if Docker's networks cannot be removed
+    public void leave(boolean force) throws IOException {
+        if (!files.isDockerEnabled()) {
+            return;
+        }
+        try {
+            disable();
+        } catch (IOException e) {
+            if (!force) {
+                throw e;
+            }
+            LOG.log(Level.WARNING, "Docker networks not removed reason={0}", e.getMessage());
+            close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        locked(this::stop);
+    }
+
+    private void locked(Loop.Task work) throws IOException {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private DockerNetwork description() {
+        return new DockerNetwork(NAME, cluster.network().toString());
+    }
+
+    private void serve() throws IOException {
+        if (driver == null) {
+            DockerWatch watch =
+                    new DockerWatch(
+                            docker,
+                            attachments,
+                            background,
+                            this::wakeLoop,
+                            this::reconcileNetworks);
+            Files.createDirectories(SOCKET_DIRECTORY);
+            Files.setPosixFilePermissions(
+                    SOCKET_DIRECTORY, PosixFilePermissions.fromString("rwx------"));
+            JsonServer server = JsonServer.start(SOCKET, routing -> routing.any(this::answer));
+            Loop loop = host.loop("docker", watch);
+            driver = new Driver(server, watch, loop);
+            loop.start();
+        }
+        if (isHeldBySystemd()) {
+            return;
+        }
+        Files.createDirectories(PLUGIN.getParent());
+        Files.deleteIfExists(PLUGIN);
+        Files.createSymbolicLink(PLUGIN, SOCKET);
+    }
+
+    /// False also if something has removed systemd's socket file, such as an agent run by hand.
+    private static boolean isHeldBySystemd() throws IOException {
+        return ActivatedSocket.inherited() != null
+                && Files.exists(PLUGIN)
+                && !Files.isSymbolicLink(PLUGIN);
+    }
+
+    private void stop() throws IOException {
+        Driver now = driver;
+        if (now == null) {
+            return;
+        }
+        if (!isHeldBySystemd()) {
+            Files.deleteIfExists(PLUGIN);
+        }
+        now.server.close();
+        driver = null;
+        now.watch.close();
+        now.loop.stop(Duration.ofSeconds(1));
+        Files.deleteIfExists(SOCKET);
+        Files.deleteIfExists(SOCKET_DIRECTORY);
+    }
+
+    private void answer(ServerRequest request, ServerResponse response) throws IOException {
+        String method = request.path().path().substring(1);
+        String answer = answer(method, JsonServer.body(request));
+        JsonServer.send(response, 200, answer.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Handles one driver call from Docker.
+    ///
+    /// @param method such as `NetworkDriver.Join`
+    public String answer(String method, byte[] request) {
+        String answer = plugin.answer(method, request);
+        if (method.equals("NetworkDriver.Join")) {
+            notifyWatch(DockerWatch::dockerIsActive);
+        }
+        return answer;
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.InputStream;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.filter.FilteringParserDelegate;
+import tools.jackson.core.filter.TokenFilter;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import warren.agent.container.AccessRule;
+
+/// Selects the fields of Docker's responses that the agent uses. All others are skipped without
+/// buffering, because an image's labels and commands can have any size.
+final class DockerFields extends TokenFilter {
+    private static final DockerFields FILTER = new DockerFields();
+
+    private static final Set<String> FIELDS =
+            Set.of(
+                    "Aliases",
+                    "Config",
+                    "Driver",
+                    "DriverOpts",
+                    AccessRule.OPTION,
+                    "EndpointID",
+                    "Error",
+                    "HostConfig",
+                    "IPAM",
+                    "Internal",
+                    "DNSNames",
+                    "Health",
+                    "Links",
+                    "NetworkID",
+                    "Status",
+                    "Id",
+                    "Name",
+                    "Names",
+                    "NetworkSettings",
+                    "RestartPolicy",
+                    "State",
+                    "Subnet",
+                    "message");
+
+    /// Objects whose keys are network names or IDs.
+    private static final Set<String> MAPS = Set.of("Containers", "Networks");
+
+    private static final TokenFilter ANY =
+            new TokenFilter() {
+                @Override
+                public TokenFilter includeProperty(String name) {
+                    return FILTER;
+                }
+            };
+
+    /// Of a container's labels, only a misplaced access rule matters.
+    private static final TokenFilter CONTAINER_LABELS =
+            new TokenFilter() {
+                @Override
+                public @Nullable TokenFilter includeProperty(String name) {
+                    return name.equals(AccessRule.OPTION) ? FILTER : null;
+                }
+            };
+
+    /// All of a network's labels are read, because they do not come from an image.
+    private static final TokenFilter NETWORK =
+            new TokenFilter() {
+                @Override
+                public @Nullable TokenFilter includeProperty(String name) {
+                    return name.equals("Labels")
+                            ? TokenFilter.INCLUDE_ALL
+                            : FILTER.includeProperty(name);
+                }
+            };
+
+    /// Reads each access rule as an empty string. Only its presence is used, and a label can have
+    /// any size.
+    private static final class WithoutRuleText extends JsonParserDelegate {
+        WithoutRuleText(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public String getString() {
+            return AccessRule.OPTION.equals(currentName()) ? "" : super.getString();
+        }
+    }
+
+    private DockerFields() {}
+
+    @Override
+    public @Nullable TokenFilter includeProperty(String name) {
+        if (MAPS.contains(name)) {
+            return ANY;
+        }
+        if (name.equals("Labels")) {
+            return CONTAINER_LABELS;
+        }
+        return FIELDS.contains(name) ? this : null;
+    }
+
+    /// Reads the response to a request for `path`; missing if it is empty.
+    static JsonNode read(String path, InputStream json) {
+        TokenFilter filter = path.startsWith("/networks") ? NETWORK : FILTER;
+        JsonMapper mapper = JsonMapper.shared();
+        try (JsonParser all = new WithoutRuleText(mapper.createParser(json));
+                JsonParser some =
+                        new FilteringParserDelegate(
+                                all, filter, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true)) {
+            JsonNode read = mapper.readTree(some);
+            return read == null ? MissingNode.getInstance() : read;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.agent.container.ContainerNames;
+import warren.agent.docker.DockerContainer.Endpoint;
+
+/// Derives the DNS names of Warren endpoints from a snapshot of this host's containers.
+final class DockerNames {
+    private record Member(DockerContainer container, Endpoint endpoint) {}
+
+    private final Set<String> warrenKeys;
+
+    /// The members of each non-Warren network, by its name.
+    private final Map<String, List<Member>> members = new HashMap<>();
+
+    /// @param warrenKeys the keys of the endpoints that are on Warren networks
+    DockerNames(Collection<DockerContainer> containers, Set<String> warrenKeys) {
+        this.warrenKeys = warrenKeys;
+        for (DockerContainer container : containers) {
+            for (Endpoint endpoint : container.endpoints()) {
+                if (!isWarren(endpoint)) {
+                    members.computeIfAbsent(endpoint.network(), _ -> new ArrayList<>())
+                            .add(new Member(container, endpoint));
+                }
+            }
+        }
+    }
+
+    /// The names of a container's Warren endpoints, by key.
+    Map<String, ContainerNames> of(DockerContainer container) {
+        Map<String, ContainerNames> names = new HashMap<>();
+        for (Endpoint endpoint : container.endpoints()) {
+            if (isWarren(endpoint)) {
+                names.put(
+                        endpoint.key(),
+                        new ContainerNames(
+                                container.name(),
+                                endpoint.names().subList(1, endpoint.names().size()),
+                                endpoint.network(),
+                                container.healthy(),
+                                endpoint.links(),
+                                engineNames(container)));
+            }
+        }
+        return names;
+    }
+
+    /// Omits `NAME.NETWORK`: Docker too prefers a container with exactly that name, and the
+    /// resolver forwards the query if there is none.
+    private Set<String> engineNames(DockerContainer client) {
+        Set<String> networks = new HashSet<>();
+        Set<String> warrenLinks = new HashSet<>();
+        for (Endpoint endpoint : client.endpoints()) {
+            if (isWarren(endpoint)) {
+                networks.add(endpoint.network());
+                warrenLinks.addAll(endpoint.links().keySet());
+            }
+        }
+        Set<String> names = new HashSet<>();
+        for (Endpoint endpoint : client.endpoints()) {
+            endpoint.links().keySet().stream()
+                    .filter(alias -> !warrenLinks.contains(alias))
+                    .forEach(names::add);
+            for (Member member : members.getOrDefault(endpoint.network(), List.of())) {
+                Set<String> shared =
+                        member.container().endpoints().stream()
+                                .filter(it -> networks.contains(it.network()))
+                                .flatMap(DockerNames::lowerCase)
+                                .collect(Collectors.toSet());
+                lowerCase(member.endpoint())
+                        .filter(name -> !shared.contains(name))
+                        .forEach(names::add);
+            }
+        }
+        return names;
+    }
+
+    private static Stream<String> lowerCase(Endpoint endpoint) {
+        return endpoint.names().stream().map(name -> name.toLowerCase(Locale.ROOT));
+    }
+
+    private boolean isWarren(Endpoint endpoint) {
+        return warrenKeys.contains(endpoint.key());
+    }
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps Docker's event stream open while Docker runs. Confined to the Docker loop, except for
+/// [#close].
+///
+/// Under socket activation, connecting starts a daemon that is stopped or shutting down. So this
+/// connects only after a new daemon has appeared or the driver has been called.
+final class DockerSubscription implements Closeable {
+    private static final Logger LOG = System.getLogger(DockerSubscription.class.getName());
+
+    static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A daemon that outlives its stream by this long is not shutting down: systemd allows 90 s.
+    private static final long SHUTDOWN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final DockerApi docker;
+    private final Executor background;
+    private final Executor loop;
+    private final Runnable onConnect;
+    private final Consumer<DockerEvent> onEvent;
+
+    /// The daemons that were running when the stream was last opened.
+    private Set<String> previous = Set.of();
+
+    private boolean reading;
+    private boolean connected;
+    private boolean active;
+    private boolean ended;
+    private long endedNanos;
+    private String lastFailure = "";
+    private volatile DockerApi.@Nullable Events stream;
+    private volatile boolean closed;
+    private volatile boolean stopped;
+
+    DockerSubscription(
+            DockerApi docker,
+            Executor background,
+            Executor loop,
+            Runnable onConnect,
+            Consumer<DockerEvent> onEvent) {
+        this.docker = docker;
+        this.background = background;
+        this.loop = loop;
+        this.onConnect = onConnect;
+        this.onEvent = onEvent;
+    }
+
+    boolean isConnected() {
+        return connected;
+    }
+
+    /// Whether no dockerd was running at the last check. Thread-safe.
+    boolean isDockerStopped() {
+        return stopped;
+    }
+
+    /// Docker has done something that it does not do while shutting down.
+    void dockerIsActive() {
+        active = !connected;
+    }
+
+    /// Connects if that is needed and safe. Call it every [#RETRY_NANOS] while disconnected.
+    void maintain(long nowNanos) throws IOException {
+        if (ended) {
+            ended = false;
+            endedNanos = nowNanos;
+            return;
+        }
+        if (reading) {
+            return;
+        }
+        Set<String> daemons = docker.daemons();
+        stopped = daemons.isEmpty();
+        boolean survived =
+                !daemons.isEmpty()
+                        && daemons.equals(previous)
+                        && nowNanos - endedNanos >= SHUTDOWN_NANOS;
+        if (active || survived || !previous.containsAll(daemons)) {
+            active = false;
+            reading = true;
+            background.execute(this::read);
+        }
+    }
+
+    private void read() {
+        try (DockerApi.Events events = docker.events()) {
+            stream = events;
+            Set<String> daemons = docker.daemons();
+            loop.execute(() -> opened(daemons));
+            while (!closed) {
+                DockerEvent event = events.next();
+                loop.execute(() -> onEvent.accept(event));
+            }
+        } catch (IOException | RuntimeException e) {
+            loop.execute(() -> lost(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void opened(Set<String> daemons) {
+        LOG.log(Level.INFO, "connected to Docker");
+        previous = daemons;
+        connected = true;
+        stopped = false;
+        active = false;
+        lastFailure = "";
+        onConnect.run();
+    }
+
+    private void lost(String reason) {
+        if (!closed && !reason.equals(lastFailure)) {
+            LOG.log(
+                    connected ? Level.INFO : Level.WARNING,
+                    "not connected to Docker reason={0}",
+                    reason);
+        }
+        lastFailure = reason;
+        reading = false;
+        connected = false;
+        ended = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        DockerApi.Events open = stream;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.agent.attach.Attachments;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.docker.DockerContainer.RuleSource;
+import warren.agent.host.Loop;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+
+/// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
+/// [#run] is confined to the loop; the other methods are thread-safe.
+final class DockerWatch implements Loop.TimerHandler, Closeable {
+    private static final Logger LOG = System.getLogger(DockerWatch.class.getName());
+
+    /// Docker drops events for a subscriber that falls behind.
+    private static final long RESYNC_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /// The interval after a failure, or while an address belongs to no known container.
+    private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final DockerApi docker;
+    private final Attachments attachments;
+    private final Runnable wakeLoop;
+    private final Loop.Work<Boolean> reconcileNetworks;
+    private final DockerSubscription subscription;
+    private final DockerInventory inventory;
+    private final DockerRecovery recovery;
+
+    /// Unlike the loop's queue this drops nothing, and a burst leads to one update of the names.
+    private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+
+    private boolean resyncNow;
+    private boolean networksDue;
+    private long resyncNanos;
+
+    /// When every address was last accounted for, or a resync last tried to achieve that.
+    private long consistentNanos;
+    private boolean consistent;
+    private boolean networksFailed;
+    private volatile Map<String, RuleSource> ruleSources = Map.of();
+
+    /// @param background runs blocking requests, each on its own thread
+    /// @param wakeLoop makes the loop call [#run] soon
+    /// @param reconcileNetworks returns false if it is busy and must be called again
+    DockerWatch(
+            DockerApi docker,
+            Attachments attachments,
+            Executor background,
+            Runnable wakeLoop,
+            Loop.Work<Boolean> reconcileNetworks) {
+        this.docker = docker;
+        this.attachments = attachments;
+        this.wakeLoop = wakeLoop;
+        this.reconcileNetworks = reconcileNetworks;
+        this.inventory = new DockerInventory(docker, background, this::post);
+        this.recovery = new DockerRecovery(docker, attachments, background);
+        this.subscription =
+                new DockerSubscription(
+                        docker, background, this::post, () -> resyncNow = true, this::apply);
+    }
+
+    /// The keys of the addresses that are reserved for Docker.
+    static Set<String> held(Attachments attachments) {
+        Set<String> keys = new TreeSet<>(attachments.reserved().keySet());
+        keys.removeIf(key -> !DockerPlugin.isKey(key));
+        return keys;
+    }
+
+    /// See [DockerSubscription#dockerIsActive].
+    void dockerIsActive() {
+        post(subscription::dockerIsActive);
+    }
+
+    void networksChanged() {
+        post(() -> networksDue = true);
+    }
+
+    /// Thread-safe.
+    boolean isDockerStopped() {
+        return subscription.isDockerStopped();
+    }
+
+    /// Reports containers that run without their rule: it is a label, an older version attached
+    /// them, or `rules.json` was lost.
+    List<Finding> ignoredRules(List<Container> attached) {
+        return attached.stream()
+                .filter(it -> it.rule() == null)
+                .flatMap(it -> Stream.ofNullable(ignoredRule(it)))
+                .toList();
+    }
+
+    private @Nullable Finding ignoredRule(Container container) {
+        String open = "container " + container.title() + " is open to its network, because ";
+        return switch (ruleSources.getOrDefault(container.name(), RuleSource.NONE)) {
+            case NONE -> null;
+            case DRIVER_OPTION ->
+                    ProblemCode.RULE_IGNORED.of(
+                            open + "it was attached without its access rule", "restart it");
+            case LABEL ->
+                    ProblemCode.RULE_IGNORED.of(
+                            open + "warren.allow has no effect as a label",
+                            ("recreate it with `--network name=%s,driver-opt=warren.allow=RULE`, or in Compose with"
+                                            + " `driver_opts: {warren.allow: RULE}` under the service's network")
+                                    .formatted(container.names().network()));
+        };
+    }
+
+    private void post(Runnable task) {
+        inbox.add(task);
+        wakeLoop.run();
+    }
+
+    private void apply(DockerEvent event) {
+        if (event.action().equals("create")) {
+            networksDue |= event.container().isEmpty();
+        } else if (!event.container().isEmpty()) {
+            inventory.apply(event);
+        } else if (event.action().equals("destroy")) {
+            networksDue = true;
+        }
+    }
+
+    @Override
+    public long run(long nowNanos) throws IOException {
+        for (Runnable task = inbox.poll(); task != null; task = inbox.poll()) {
+            task.run();
+        }
+        subscription.maintain(nowNanos);
+        if (!subscription.isConnected() || !attachments.hasStarted()) {
+            return nowNanos + DockerSubscription.RETRY_NANOS;
+        }
+        if (!attachments.isReady()) { // recovery tries only once, so it has to wait
+            boolean _ = publishNames();
+            return nowNanos + DockerSubscription.RETRY_NANOS;
+        }
+        if (consistent) {
+            consistentNanos = nowNanos;
+        }
+        consistent = publishNames() && !inventory.hasFailed() && !networksFailed;
+        if (resyncNow
+                || nowNanos - resyncNanos >= RESYNC_NANOS
+                || nowNanos - consistentNanos >= REPAIR_NANOS) {
+            resync(nowNanos);
+        }
+        if (networksDue) {
+            reconcileNetworks();
+        }
+        return nowNanos + (networksDue ? DockerSubscription.RETRY_NANOS : REPAIR_NANOS);
+    }
+
+    /// @return whether every address belongs to a known container
+    private boolean publishNames() throws IOException {
+        Set<String> held = held(attachments);
+        Map<String, ContainerNames> names = inventory.names(held);
+        ruleSources = inventory.ruleSources();
+        attachments.setNames(names);
+        return names.size() == held.size();
+    }
+
+    private void resync(long nowNanos) throws IOException {
+        JsonNode listed = docker.list("/containers/json?all=true", "containers");
+        inventory.resync(
+                listed.valueStream()
+                        .filter(it -> !DockerContainer.parse(it).endpoints().isEmpty())
+                        .map(it -> it.path("Id").stringValue(""))
+                        .collect(Collectors.toSet()));
+        resyncNow = false;
+        resyncNanos = nowNanos;
+        consistentNanos = nowNanos;
+        networksDue = true;
+        recovery.run(listed, nowNanos);
+    }
+
+    private void reconcileNetworks() {
+        networksDue = false;
+        try {
+            networksDue = !reconcileNetworks.run();
+            networksFailed = false;
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot update Docker networks reason={0}", e.getMessage());
+            networksFailed = true;
+            consistent = false;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        subscription.close();
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import warren.agent.container.Lease;
+import warren.net.IpAddress;
+
+/// Finds the previous address of the container for which Docker requests one. Thread-safe.
+///
+/// Docker 29 names the container in the request. Older versions do not, but they hold its lock, so
+/// a container that can be inspected during the request is not the one. A wrong guess among the
+/// others costs only a changed address.
+record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
+    static final Duration INSPECT_TIMEOUT = Duration.ofMillis(200);
+    private static final int MAX_INSPECTIONS = 32;
+
+    /// An invalid name. Inspecting it shows whether the API responds at all.
+    private static final String NO_CONTAINER = "-";
+
+    private enum State {
+        LOCKED,
+        RUNNING,
+        STOPPED
+    }
+
+    /// The addresses to try, best first.
+    ///
+    /// @param name the container's name; empty if Docker sent none
+    /// @param leases oldest first, which is also the likeliest order of concurrent restarts
+    List<IpAddress> match(String name, List<Lease> leases) throws IOException {
+        Map<String, State> owners = owners(name, leases);
+        // A starting daemon answers nothing, and restarts the containers that stopped last.
+        List<Lease> ordered = owners.get(NO_CONTAINER) == State.LOCKED ? leases.reversed() : leases;
+        // A running owner took another's address. Completing the swap keeps a service's address
+        // set.
+        return Stream.concat(
+                        ordered.stream().filter(it -> owners.get(it.owner()) == State.LOCKED),
+                        leases.reversed().stream()
+                                .filter(
+                                        it ->
+                                                it.owner().isEmpty()
+                                                        || owners.get(it.owner()) == State.RUNNING))
+                .map(Lease::address)
+                .toList();
+    }
+
+    /// Like [#match], but offers a granted address only if the request is certainly from its
+    /// previous container. Another would be quarantined there.
+    List<IpAddress> match(String name, List<Lease> leases, Set<IpAddress> granted)
+            throws IOException {
+        List<IpAddress> guessed = match(name, leases);
+        List<IpAddress> possible =
+                Collections.disjoint(guessed, granted) ? List.of() : starting(name, leases);
+        return guessed.stream()
+                .filter(it -> !granted.contains(it) || possible.equals(List.of(it)))
+                .toList();
+    }
+
+    /// The previous addresses of the containers that the request may be from.
+    List<IpAddress> starting(String name, List<Lease> leases) throws IOException {
+        Map<String, State> owners = owners(name, leases);
+        return leases.stream()
+                .filter(it -> owners.get(it.owner()) == State.LOCKED)
+                .map(Lease::address)
+                .toList();
+    }
+
+    private Map<String, State> owners(String name, List<Lease> leases) throws IOException {
+        return name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
+    }
+
+    /// The timeout restarts with each response, so that a busy daemon is not mistaken for a lock.
+    private Map<String, State> probe(List<Lease> leases) throws IOException {
+        Map<String, State> owners = new HashMap<>();
+        leases.reversed().stream()
+                .map(Lease::owner)
+                .filter(owner -> !owner.isEmpty())
+                .limit(MAX_INSPECTIONS)
+                .forEach(owner -> owners.put(owner, State.LOCKED));
+        if (!owners.isEmpty()) {
+            owners.put(NO_CONTAINER, State.LOCKED);
+        }
+        BlockingQueue<Map.Entry<String, State>> responses = new LinkedBlockingQueue<>();
+        for (String owner : owners.keySet()) {
+            background.execute(() -> responses.add(Map.entry(owner, inspect(owner))));
+        }
+        try {
+            for (int i = 0; i < owners.size(); i++) {
+                Map.Entry<String, State> response =
+                        responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                if (response == null) {
+                    break;
+                }
+                owners.put(response.getKey(), response.getValue());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the agent is stopping");
+        }
+        return owners;
+    }
+
+    private State inspect(String container) {
+        try {
+            JsonNode body = docker.get("/containers/" + container + "/json").body();
+            return body.at("/State/Status").stringValue("").equals("running")
+                    ? State.RUNNING
+                    : State.STOPPED;
+        } catch (IOException _) {
+            return State.LOCKED;
+        }
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.Finding;
+
+/// Makes Docker's networks match the network table. It removes only networks that it created, and
+/// only if the table contradicts them. Called under [DockerEngine]'s lock.
+record NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
+    /// @param problems by network name
+    /// @param reserved the subnets that Docker has outside the table, see [Reservation#subnets]
+    record Outcome(Map<String, Finding> problems, long reserved) {}
+
+    /// The networks of all drivers.
+    List<LocalNetwork> list() throws IOException {
+        JsonNode all = docker.list("/networks", "networks");
+        return all.valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
+    }
+
+    /// A problem with one network does not hold up the others.
+    Outcome reconcile(NetworkTable table) throws IOException {
+        List<Definition> wanted =
+                table.definitions().stream().filter(it -> table.conflict(it) == null).toList();
+        Map<String, Finding> problems = new TreeMap<>();
+        List<LocalNetwork> remaining = new ArrayList<>();
+        long reserved = 0;
+        for (LocalNetwork local : list()) {
+            boolean isWanted = wanted.stream().anyMatch(local::matches);
+            if (!isWanted && local.managed() && table.get(local.name()) != null) {
+                DockerApi.Response removed =
+                        docker.request("DELETE", "/networks/" + local.id(), "");
+                if (removed.isSuccess() || removed.status() == 404) {
+                    continue;
+                }
+                problems.put(
+                        local.name(),
+                        ProblemCode.DOCKER_NETWORK_FAILED.of(
+                                "cannot remove the obsolete Docker network %s (%s)"
+                                        .formatted(local.name(), removed.message()),
+                                "stop or disconnect its containers"));
+            }
+            remaining.add(local);
+            if (!isWanted && local.subnet() != 0) {
+                reserved |= Reservation.bit(local.subnet());
+            }
+        }
+        for (Definition network : wanted) {
+            Finding problem = collision(network, remaining);
+            if (problem == null && remaining.stream().noneMatch(it -> it.matches(network))) {
+                problem = create(network);
+            }
+            if (problem != null) {
+                problems.putIfAbsent(network.name(), problem);
+            }
+        }
+        return new Outcome(Collections.unmodifiableMap(problems), reserved);
+    }
+
+    private @Nullable Finding collision(Definition network, List<LocalNetwork> present) {
+        for (LocalNetwork local : present) {
+            if (local.name().equals(network.name())) {
+                if (!local.matches(network)) {
+                    return ProblemCode.NETWORK_CONFLICT
+                            .of(
+                                    "Docker has a different network named " + network.name(),
+                                    "remove it with")
+                            .withCommand("docker network rm " + network.name());
+                }
+            } else if (local.subnet() == network.subnet()) {
+                return ProblemCode.NETWORK_CONFLICT.of(
+                        "network %s is not isolated from the Docker network %s, which also uses %s"
+                                .formatted(network.name(), local.name(), network.prefix(overlay)),
+                        "remove one of them");
+            }
+        }
+        return null;
+    }
+
+    /// @return the problem; null on success
+    private @Nullable Finding create(Definition network) throws IOException {
+        ObjectNode request = JsonMapper.shared().createObjectNode();
+        request.put("Name", network.name()).put("Driver", DockerEngine.NAME);
+        request.put("Internal", network.internal());
+        request.put("CheckDuplicate", true); // before Docker 25, names need not be unique
+        request.putObject("Labels").put(LocalNetwork.LABEL, "true");
+        ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
+        ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
+        DockerApi.Response created = docker.request("POST", "/networks/create", request.toString());
+        if (created.isSuccess()) {
+            return null;
+        }
+        return ProblemCode.DOCKER_NETWORK_FAILED.of(
+                "cannot create the Docker network " + network.name() + ": " + created.message(),
+                "the agent retries once that is corrected");
+    }
+}

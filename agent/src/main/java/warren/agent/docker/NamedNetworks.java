@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.api.NetworkApi;
+import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.Finding;
+import warren.control.NetworkReport;
+import warren.control.NetworkRequest;
+import warren.control.NodeRef;
+import warren.control.RefusedException;
+import warren.net.IpAddress;
+
+/// Implements `warren network`. Thread-safe. Changes are serialized, so that two requests do not
+/// pick the same subnet.
+public final class NamedNetworks implements NetworkApi {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Host host;
+    private final OverlayNetwork overlay;
+    private final GossipLoop gossip;
+    private final NetworkReplica replica;
+    private final DockerEngine docker;
+    private final Supplier<List<IpAddress>> attached;
+
+    public NamedNetworks(
+            Host host,
+            OverlayNetwork overlay,
+            GossipLoop gossip,
+            DockerEngine docker,
+            Supplier<List<IpAddress>> attached) {
+        this.host = host;
+        this.overlay = overlay;
+        this.gossip = gossip;
+        this.replica = gossip.networks();
+        this.docker = docker;
+        this.attached = attached;
+    }
+
+    @Override
+    public NetworkReport list() {
+        return report(replica.table().definitions().stream().map(this::describe).toList());
+    }
+
+    @Override
+    public synchronized NetworkReport create(NetworkRequest request) throws IOException {
+        String name = validName(request);
+        SubnetUsage usage = usage();
+        int requested = usage.requested(request);
+        if (!(usage.table().get(name) instanceof Definition existing)) {
+            refuseOtherCase(name);
+            replica.define(name, usage.choose(request), request.internal());
+        } else if (existing.internal() != request.internal()
+                || (requested != 0 && requested != existing.subnet())) {
+            throw Refusal.of(
+                    "network " + name + " exists with other options",
+                    "it has --subnet "
+                            + existing.prefix(overlay)
+                            + (existing.internal() ? " --internal" : "")
+                            + "; use the same options, or remove it first");
+        }
+        docker.reconcileNow();
+        NetworkReport.Network created = describe(find(name));
+        String problem = created.problem();
+        if (problem != null) {
+            throw Refusal.of(
+                    "network " + name + " is defined, but not usable on this node", problem);
+        }
+        return report(List.of(created));
+    }
+
+    /// DNS ignores case, so `NAME.NETWORK` would be ambiguous.
+    private void refuseOtherCase(String name) throws RefusedException {
+        for (Definition other : replica.table().definitions()) {
+            if (other.name().equalsIgnoreCase(name)) {
+                throw Refusal.of(
+                        name + " differs only in case from network " + other.name(),
+                        "choose another name");
+            }
+        }
+    }
+
+    @Override
+    public synchronized NetworkReport remove(NetworkRequest request) throws IOException {
+        String name = validName(request);
+        SubnetUsage usage = usage();
+        Definition network = find(name);
+        List<String> users = usage.nodesWithContainers(network.subnet());
+        // After a conflict, the containers on the subnet may belong to the other network.
+        if (!users.isEmpty() && usage.table().conflict(network) == null) {
+            throw Refusal.of(
+                    "network " + name + " has containers or devices on " + String.join(", ", users),
+                    "stop, disconnect or remove them; if a node is gone for good, run `warren forget NODE`");
+        }
+        replica.remove(name);
+        docker.reconcileNow();
+        return report(List.of(describe(network, docker.networkProblems().get(name))));
+    }
+
+    /// For `status`.
+    public List<Finding> problems() {
+        return Stream.concat(
+                        replica.table().definitions().stream()
+                                .map(this::conflict)
+                                .filter(Objects::nonNull),
+                        docker.networkProblems().values().stream())
+                .toList();
+    }
+
+    private static String validName(NetworkRequest request) throws RefusedException {
+        if (!NetworkEntry.isName(request.name())) {
+            throw Refusal.of(
+                    "the network name is invalid or reserved",
+                    "use up to 63 letters and digits, with dots, dashes or underscores between them");
+        }
+        return request.name();
+    }
+
+    private Definition find(String name) throws RefusedException {
+        if (replica.table().get(name) instanceof Definition network) {
+            return network;
+        }
+        throw Refusal.of("there is no network named " + name, "see `warren network list`");
+    }
+
+    /// Waits for the first sync after a start, so that decisions are not based on stale data.
+    private SubnetUsage usage() throws IOException {
+        host.await(gossip.names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new IOException("the agent is stopping");
+        }
+        List<LocalNetwork> local = docker.localNetworks();
+        return new SubnetUsage(
+                overlay,
+                replica.table(),
+                gossip.view(),
+                gossip.names().all(),
+                attached.get(),
+                local);
+    }
+
+    private @Nullable Finding conflict(Definition network) {
+        Definition owner = replica.table().conflict(network);
+        if (owner == null) {
+            return null;
+        }
+        return ProblemCode.NETWORK_CONFLICT.of(
+                "network %s is disabled because %s got %s first, and their containers are not isolated from each other"
+                        .formatted(network.name(), owner.name(), network.prefix(overlay)),
+                "remove " + network.name() + " and create it again");
+    }
+
+    private NetworkReport.Network describe(Definition network) {
+        Finding conflict = conflict(network);
+        return describe(
+                network,
+                conflict != null ? conflict : docker.networkProblems().get(network.name()));
+    }
+
+    private NetworkReport.Network describe(Definition network, @Nullable Finding problem) {
+        return new NetworkReport.Network(
+                network.name(),
+                network.prefix(overlay).toString(),
+                network.internal(),
+                problem == null ? null : problem.line());
+    }
+
+    private NetworkReport report(List<NetworkReport.Network> networks) {
+        return new NetworkReport(
+                networks,
+                gossip.view().members().stream()
+                        .filter(member -> member.state().isListed())
+                        .map(Member::record)
+                        .filter(record -> !record.supports(Capability.NETWORKS))
+                        .map(record -> new NodeRef(record.name(), record.id().toString()))
+                        .toList());
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath.steering;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import warren.agent.fastpath.Destination;
+import warren.agent.fastpath.TrackedConnections;
+import warren.agent.map.NetworkMap;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Makes conntrack pick up the connections that move from the fast path to the normal path.
+/// Confined to the reconcile loop.
+final class ConntrackHandover {
+    private final TrackedConnections connections;
+
+    /// The prefixes that were on the fast path at the last call.
+    private Set<IpPrefix> fast = Set.of();
+
+    ConntrackHandover(TrackedConnections connections) {
+        this.connections = connections;
+    }
+
+    /// @param table what the programs use now
+    /// @param inherited whether they have just replaced an earlier agent's, whose table is unknown
+    void tableChanged(NetworkMap map, Map<IpPrefix, Destination> table, boolean inherited) {
+        Set<IpPrefix> stillFast = new HashSet<>();
+        List<IpPrefix> moved = new ArrayList<>();
+        table.forEach(
+                (prefix, destination) -> {
+                    if (!(destination instanceof Destination.Normal)) {
+                        stillFast.add(prefix);
+                    } else if (inherited || fast.contains(prefix)) {
+                        moved.add(prefix);
+                    }
+                });
+        fast = stillFast;
+        if (!moved.isEmpty()) {
+            connections.resume(
+                    address -> {
+                        IpAddress ipv4 = map.ipv4(address);
+                        return ipv4 != null && moved.stream().anyMatch(it -> it.contains(ipv4));
+                    });
+        }
+    }
+
+    void turnedOff() {
+        fast = Set.of();
+        connections.resume(_ -> true);
+    }
+}

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath.steering;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.config.FastPathMode;
+import warren.agent.container.Container;
+import warren.agent.fastpath.Destination;
+import warren.agent.fastpath.FastPath;
+import warren.agent.fastpath.Filters;
+import warren.agent.fastpath.TrackedConnections;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.host.Host;
+import warren.agent.kernel.ByteCounts;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.NetworkMap;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.NodeAddress;
+import warren.control.FastPathStatus;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Decides whether the fast path runs, and keeps it from allowing more than the ruleset. If the
+/// kernel refuses anything, all traffic moves to the normal path, and no problem is reported.
+/// Confined to the reconcile loop, except for [#status] and [#vxlanBytes].
+public final class FastPathStep {
+    private static final Logger LOG = System.getLogger(FastPathStep.class.getName());
+
+    /// An attempt causes kernel events, and so the next pass.
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long LAST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private static final String INCOMPLETE = "reconciliation has not completed";
+
+    private record Loaded(FastPath fastPath, FastPathSurvey survey) {}
+
+    private sealed interface State {}
+
+    private enum Inactive implements State {
+        /// Programs may run whose table this agent does not maintain: those of an earlier agent, or
+        /// its
+        /// own after a failure to turn them off.
+        UNCONTROLLED,
+        OFF
+    }
+
+    private record Active(Loaded programs, FastPathPlan plan) implements State {}
+
+    /// @param veto see [FastPathVeto#find]
+    /// @param quarantined the addresses that must stay on the normal path
+    private record Limits(@Nullable String veto, List<IpAddress> quarantined) {}
+
+    /// The kernel's last refusal, and when to try again.
+    private record Failure(String reason, long pauseNanos, long retryNanos) {}
+
+    private final Host host;
+    private final Kernel kernel;
+    private final FastPathMode mode;
+    private final ClusterDescriptor cluster;
+    private final TrackedConnections connections;
+    private final ConntrackHandover conntrack;
+
+    private volatile @Nullable Loaded loaded;
+    private volatile FastPathStatus status;
+
+    private State state = Inactive.UNCONTROLLED;
+    private Limits limits = new Limits(null, List.of());
+    private Limits appliedLimits = limits;
+    private @Nullable Failure failure;
+
+    public FastPathStep(Host host, Kernel kernel, ClusterDescriptor cluster, FastPathMode mode) {
+        this.host = host;
+        this.kernel = kernel;
+        this.cluster = cluster;
+        this.mode = mode;
+        this.connections =
+                new TrackedConnections(
+                        List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())));
+        this.conntrack = new ConntrackHandover(connections);
+        this.status = inactive("the agent is starting");
+    }
+
+    public FastPathStatus status() {
+        return status;
+    }
+
+    /// Since this agent started.
+    public ByteCounts vxlanBytes() throws IOException {
+        Loaded now = loaded;
+        return now == null ? ByteCounts.ZERO : now.fastPath.vxlanBytes();
+    }
+
+    /// Moves every destination that the map has changed to the normal path, until the next
+    /// [#apply].
+    ///
+    /// @param relinked a container that has a new link; null if there is none
+    public void restrict(
+            NetworkMap map, List<IpAddress> quarantined, @Nullable Container relinked) {
+        limits = new Limits(limits.veto, quarantined);
+        if (state instanceof Active(Loaded programs, FastPathPlan before)) {
+            FastPathPlan plan = before.without(relinked);
+            for (IpAddress address : quarantined) {
+                plan = plan.without(map.container(address));
+            }
+            state = new Active(programs, plan);
+            try {
+                programs.fastPath.destinations().restrict(plan.destinations(map));
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+    }
+
+    /// Withdraws at once if the host's packet filters now need to see container traffic.
+    public void checkRules(PacketFilter filter) {
+        String veto = FastPathVeto.find(mode, filter);
+        limits = new Limits(veto, limits.quarantined);
+        if (veto != null) {
+            withdraw(veto);
+        }
+    }
+
+    /// Whether the limits have changed since the last [#apply], which only a full pass calls.
+    public boolean isOutdated() {
+        return !limits.equals(appliedLimits);
+    }
+
+    /// Whether a later pass has work that no event will announce.
+    public boolean isWaiting() {
+        return state instanceof Active active
+                ? active.programs.survey.isWaiting()
+                : state == Inactive.UNCONTROLLED;
+    }
+
+    /// Turns off an earlier agent's programs, whose table [#restrict] cannot change.
+    public void withdrawInherited() throws IOException {
+        if (state == Inactive.UNCONTROLLED) {
+            withdraw(INCOMPLETE);
+        }
+        if (state == Inactive.UNCONTROLLED) {
+            throw new IOException(
+                    "cannot turn the fast path off; run `ip link delete "
+                            + NodeNetwork.FAST_PATH_LINK
+                            + "`");
+        }
+    }
+
+    /// Keeps the fast path running after a failed pass only if that is known to be safe.
+    public void passFailed(NetworkMap map, PacketFilter filter) {
+        if (!filter.isRulesetLoaded()) {
+            withdraw("the nftables ruleset is not loaded");
+        } else if (state == Inactive.UNCONTROLLED) {
+            withdraw(INCOMPLETE);
+        } else {
+            checkRules(filter);
+        }
+        if (state instanceof Active active) { // what restrict() has moved stays on the normal path
+            conntrack.tableChanged(map, active.programs.fastPath.destinations().entries(), false);
+        }
+    }
+
+    /// Puts all eligible containers and peers on the fast path.
+    public void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
+        appliedLimits = limits;
+        if (limits.veto != null) {
+            withdraw(limits.veto);
+        } else if (map.local().containers().isEmpty()) {
+            withdraw("this node has no containers");
+        } else if (failure != null && host.nanoTime() - failure.retryNanos < 0) {
+            withdraw(failure.reason);
+        } else {
+            try {
+                activate(load(), map, snapshot, tunnel);
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+    }
+
+    private Loaded load() throws IOException {
+        Loaded now = loaded;
+        if (now == null) {
+            FastPath fastPath =
+                    host.loadFastPath(
+                            VxlanDevice.vni(NodeAddress.nodes(cluster.id())),
+                            NodeAddress.containers(cluster.id()));
+            now = new Loaded(fastPath, new FastPathSurvey(fastPath, kernel, connections));
+            loaded = now;
+        }
+        return now;
+    }
+
+    private void activate(Loaded with, NetworkMap map, Snapshot snapshot, int tunnel)
+            throws IOException {
+        boolean inherited = state == Inactive.UNCONTROLLED;
+        Filters filters = with.fastPath.filters();
+        FastPathPlan next =
+                with.survey.run(
+                        map, limits.quarantined, snapshot, filters, tunnel, host.nanoTime());
+        state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
+        Map<IpPrefix, Destination> table = next.destinations(map);
+        with.fastPath.destinations().set(table);
+        with.fastPath.attach(filters, next.hooks());
+        state = new Active(with, next);
+        failure = null;
+
+        conntrack.tableChanged(map, table, inherited);
+        report(
+                new FastPathStatus(
+                        mode.toString(), true, next.ports().size(), with.survey.exclusions()));
+    }
+
+    private void fail(IOException e) {
+        String reason = String.valueOf(e.getMessage());
+        long pauseNanos =
+                failure == null
+                        ? FIRST_RETRY_NANOS
+                        : Math.min(2 * failure.pauseNanos, LAST_RETRY_NANOS);
+        failure = new Failure(reason, pauseNanos, host.nanoTime() + pauseNanos);
+        withdraw(reason);
+    }
+
+    private void withdraw(String reason) {
+        if (state != Inactive.OFF && turnOff()) {
+            conntrack.turnedOff();
+        }
+        report(inactive(reason));
+    }
+
+    /// Returns whether programs may have been on. If it fails, a later pass tries again.
+    private boolean turnOff() {
+        state = Inactive.UNCONTROLLED;
+        Loaded now = loaded;
+        try {
+            if (now != null) {
+                now.fastPath.turnOff();
+            }
+            boolean wasOn =
+                    mode == FastPathMode.OFF ? host.removeFastPath() : host.turnOffFastPath();
+            state = Inactive.OFF;
+            return wasOn;
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot turn the fast path off reason={0}", e.getMessage());
+            return true;
+        }
+    }
+
+    private FastPathStatus inactive(String reason) {
+        return new FastPathStatus(mode.toString(), false, 0, List.of(reason));
+    }
+
+    private void report(FastPathStatus next) {
+        if (next.active() != status.active()) {
+            LOG.log(Level.INFO, "fast path {0}", next.summary());
+        }
+        status = next;
+    }
+
+    /// The programs keep running.
+    public void close() {
+        Loaded now = loaded;
+        if (now != null) {
+            now.fastPath.close();
+        }
+    }
+}

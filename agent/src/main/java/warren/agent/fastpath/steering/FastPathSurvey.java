@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath.steering;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.fastpath.Destination;
+import warren.agent.fastpath.FastPath;
+import warren.agent.fastpath.Filters;
+import warren.agent.fastpath.TrackedConnections;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.Snapshot;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.NetworkMap;
+import warren.agent.problem.NameList;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.linux.route.Link;
+import warren.linux.route.MacAddress;
+import warren.linux.route.Route;
+import warren.net.IpAddress;
+
+/// Finds the containers and VXLAN peers that can use the fast path, and notes why others cannot.
+/// Both directions of a connection must take the same path: conntrack calls a reply invalid if it
+/// has missed the request.
+/// Confined to the reconcile loop.
+final class FastPathSurvey {
+    /// CNI's `bandwidth` plugin runs after Warren's, and fails if the link already has an ingress
+    /// qdisc. Nothing tells when a runtime has run all of its plugins.
+    private static final long CNI_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final int NAMES_SHOWN = 3;
+
+    private final FastPath fastPath;
+    private final Kernel kernel;
+    private final TrackedConnections connections;
+
+    /// When the links of CNI containers were first seen, while they wait.
+    private Map<Integer, Long> waiting = Map.of();
+
+    /// See [TrackedConnections#translated]; null before the first survey. No new ones appear.
+    private @Nullable Set<IpAddress> translated;
+
+    /// The names that take the normal path, by the reason.
+    private final Map<String, List<String>> excluded = new TreeMap<>();
+
+    FastPathSurvey(FastPath fastPath, Kernel kernel, TrackedConnections connections) {
+        this.fastPath = fastPath;
+        this.kernel = kernel;
+        this.connections = connections;
+    }
+
+    FastPathPlan run(
+            NetworkMap map,
+            List<IpAddress> quarantined,
+            Snapshot snapshot,
+            Filters filters,
+            int tunnel,
+            long nowNanos)
+            throws IOException {
+        excluded.clear();
+        Map<String, FastPathPlan.Port> ports = ports(map, quarantined, snapshot, filters, nowNanos);
+        if (filters.hasForeignIngress(tunnel)) {
+            exclude("other nodes", "another program has an ingress filter on the tunnel");
+            return new FastPathPlan(0, ports, Map.of());
+        }
+        return new FastPathPlan(tunnel, ports, lans(map, snapshot, filters));
+    }
+
+    /// Whether a later survey will find more without a kernel event.
+    boolean isWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /// What the last survey left on the normal path, one sentence for each reason.
+    List<String> exclusions() {
+        return excluded.entrySet().stream()
+                .map(
+                        it ->
+                                "not for "
+                                        + NameList.of(it.getValue(), NAMES_SHOWN)
+                                        + ": "
+                                        + it.getKey())
+                .toList();
+    }
+
+    private void exclude(String name, String reason) {
+        excluded.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
+    }
+
+    private Map<String, FastPathPlan.Port> ports(
+            NetworkMap map,
+            List<IpAddress> quarantined,
+            Snapshot snapshot,
+            Filters filters,
+            long nowNanos)
+            throws IOException {
+        Set<IpAddress> held = translated(map);
+        Map<String, Link> links = snapshot.linksByName();
+        Map<Integer, Long> stillWaiting = new HashMap<>();
+        Map<String, FastPathPlan.Port> ports = new HashMap<>();
+        for (Container container : map.local().containers()) {
+            Link link = links.get(container.hostInterface());
+            MacAddress mac = link == null || !link.carrier() ? null : fastPath.containerMac(link);
+            if (link == null || link.address() == null || mac == null) {
+                exclude(container.title(), "the link is down");
+                continue;
+            }
+            long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
+            if (map.local().addresses().hasConflict(container)) {
+                exclude(container.title(), "address conflict");
+            } else if (container.rule() != null) {
+                exclude(container.title(), "access rule");
+            } else if (quarantined.contains(container.address())) {
+                exclude(container.title(), "quarantined address");
+            } else if (filters.isForeign(link.index())) {
+                exclude(container.title(), "another program has a qdisc or tc filter on the link");
+            } else if (held.contains(container.address())) {
+                exclude(container.title(), "a connection to a published port predates the upgrade");
+            } else if (container.isCni()
+                    && !filters.isAttached(link.index())
+                    && nowNanos - seenNanos < CNI_DELAY_NANOS) {
+                stillWaiting.put(link.index(), seenNanos);
+                exclude(container.title(), "waiting for other CNI plugins");
+            } else {
+                ports.put(
+                        container.name(), new FastPathPlan.Port(link.index(), link.address(), mac));
+            }
+        }
+        waiting = stillWaiting;
+        return ports;
+    }
+
+    private Set<IpAddress> translated(NetworkMap map) {
+        if (translated == null || !translated.isEmpty()) {
+            translated =
+                    connections.translated().stream()
+                            .map(map::ipv4)
+                            .filter(Objects::nonNull)
+                            .collect(Collectors.toSet());
+        }
+        return translated;
+    }
+
+    private Map<NodeId, Destination.Lan> lans(NetworkMap map, Snapshot snapshot, Filters filters)
+            throws IOException {
+        Link device = snapshot.link(VxlanDevice.NAME);
+        MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
+        Map<NodeId, Destination.Lan> lans = new HashMap<>();
+        for (Member peer : map.peers()) {
+            IpAddress remote = map.vxlanSender(peer.record());
+            if (remote == null || device == null) {
+                continue;
+            }
+            Route route = kernel.routeTo(remote);
+            String name = "node " + peer.record().name();
+            if (!fastPath.supportsVxlan()) {
+                exclude(name, "VXLAN needs Linux 5.13");
+            } else if (filters.isForeign(device.index())) {
+                exclude(name, "another program has a qdisc or tc filter on " + VxlanDevice.NAME);
+            } else if (route == null || route.source() == null || !isOnEthernet(route, snapshot)) {
+                exclude(
+                        name,
+                        "VXLAN needs a direct route on an Ethernet link that is neither a bridge nor in a VRF");
+            } else if (filters.hasForeignIngress(route.link())) {
+                exclude(name, "another program has an ingress filter on the LAN's link");
+            } else {
+                lans.put(
+                        peer.id(),
+                        new Destination.Lan(
+                                route.link(),
+                                route.source(),
+                                remote,
+                                own,
+                                VxlanDevice.mac(peer.address())));
+            }
+        }
+        return lans;
+    }
+
+    /// With `br_netfilter`, a packet from a bridge already has its outer connection's conntrack
+    /// entry, which older kernels would carry into the container.
+    private static boolean isOnEthernet(Route route, Snapshot snapshot) {
+        Link link = snapshot.link(route.link());
+        return route.type() == Route.Type.UNICAST
+                && route.gateway() == null
+                && link != null
+                && link.address() != null
+                && link.master() == 0
+                && !"bridge".equals(link.kind());
+    }
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.key;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.member.KeyPublisher;
+import warren.agent.peer.Contact;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.node.RecordBudget;
+import warren.cluster.node.WireguardKeys;
+import warren.control.Finding;
+import warren.control.KeyStatus;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+/// Replaces this node's WireGuard key: announces the next key, waits for active peers to confirm
+/// it, and switches.
+///
+/// Saving the key file is the commit point. Until then the next key exists only in memory. A
+/// restarted agent publishes and uses whichever key the file holds. Confined to the reconcile loop
+/// unless noted.
+public final class KeyRotation {
+    private static final Logger LOG = System.getLogger(KeyRotation.class.getName());
+
+    /// Spreads out overdue rotations, as when the last node of a cluster is upgraded.
+    private static final Duration OVERDUE_SPREAD = Duration.ofMinutes(10);
+
+    /// How long a rotation may take before `status` explains the wait, and the interval of passes
+    /// that check on it.
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// After this long, only a scheduled rotation still waits for peers. It needs no extra passes:
+    /// a confirmation starts one, and the periodic passes notice a peer that went offline.
+    private static final long LONG_WAIT_NANOS =
+            RotationReason.REQUESTED.timeout.toNanos() + 2 * CHECK_NANOS;
+
+    private record NextKey(PrivateKey secret, PublicKey key, long announcedNanos) {}
+
+    private final Host host;
+    private final NodeFiles files;
+    private final KeyPublisher gossip;
+    private final BiPredicate<NodeId, WireguardKeys> confirmed;
+    private final @Nullable Duration period;
+    private KeyAge age;
+    private @Nullable KeyAge saved;
+    private @Nullable NextKey next;
+    private Instant unblockedSince;
+    private long checkedNanos;
+    private @Nullable RotationReason checkedReason;
+    private volatile boolean clockWentBack;
+
+    private record Progress(
+            KeyAge age, @Nullable Instant due, boolean rotating, @Nullable String waiting) {}
+
+    private volatile Progress progress;
+
+    /// @param confirmed whether a peer has confirmed these keys
+    /// @param period null to rotate only on request
+    public KeyRotation(
+            Host host,
+            NodeFiles files,
+            KeyPublisher gossip,
+            BiPredicate<NodeId, WireguardKeys> confirmed,
+            @Nullable Duration period)
+            throws IOException {
+        this.host = host;
+        this.files = files;
+        this.gossip = gossip;
+        this.confirmed = confirmed;
+        this.period = period;
+        this.age = KeyAge.load(files.directory(), gossip.view().own().content().wireguardKey());
+        this.unblockedSince = host.instant();
+        this.progress = new Progress(age, due(), age.pending() != null, null);
+    }
+
+    public static PrivateKey generate(RandomGenerator random) {
+        byte[] bytes = new byte[X25519.LENGTH];
+        random.nextBytes(bytes);
+        try {
+            return new PrivateKey(bytes);
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+        }
+    }
+
+    /// Requests a rotation. The request survives a restart.
+    public void request() throws IOException {
+        KeyAge requested = age.withPending(RotationReason.REQUESTED);
+        requested.save(files.directory());
+        age = requested;
+        saved = requested;
+        progress = new Progress(age, progress.due, true, progress.waiting);
+    }
+
+    /// Requests a rotation that nothing blocks, because peers reject this key's handshakes. Called
+    /// on any thread.
+    public void clockWentBack() {
+        clockWentBack = true;
+    }
+
+    /// Saves the same request for a node that is about to start.
+    public static void saveClockWentBack(NodeFiles files, PublicKey key) throws IOException {
+        KeyAge.load(files.directory(), key)
+                .withPending(RotationReason.CLOCK)
+                .save(files.directory());
+    }
+
+    /// Called on any thread.
+    public KeyStatus status() {
+        Progress last = progress;
+        Instant now = host.instant();
+        return new KeyStatus(
+                last.age.key().toBase64(),
+                seconds(last.age.created(), now),
+                last.due == null ? null : seconds(now, last.due),
+                last.rotating,
+                last.waiting);
+    }
+
+    /// Reports a blocked rotation once the key is a day older than the period allows. Thread-safe.
+    public List<Finding> problems() {
+        Progress last = progress;
+        Duration keyAge = Duration.between(last.age.created(), host.instant());
+        if (period == null || last.waiting == null || keyAge.compareTo(period.plusDays(1)) <= 0) {
+            return List.of();
+        }
+        return List.of(
+                ProblemCode.KEY_ROTATION_OVERDUE.of(
+                        "the rotation of this node's WireGuard key is more than a day overdue",
+                        last.waiting));
+    }
+
+    private static long seconds(Instant from, Instant to) {
+        return Math.max(0, Duration.between(from, to).toSeconds());
+    }
+
+    /// Whether a rotation wants a pass now. This call counts as a pass, in case the pass fails
+    /// before [#advance].
+    public boolean needsPass(long nowNanos) {
+        RotationReason reason = reason();
+        boolean wanted = next != null || (!progress.rotating && reason != null);
+        boolean longWait =
+                next != null
+                        && nowNanos - next.announcedNanos > LONG_WAIT_NANOS
+                        && reason == checkedReason;
+        if (!wanted || nowNanos - checkedNanos < (longWait ? LONG_WAIT_NANOS : CHECK_NANOS)) {
+            return false;
+        }
+        checkedNanos = nowNanos;
+        return true;
+    }
+
+    /// Takes the next step, if one is due.
+    ///
+    /// @param device takes over the new private key
+    public void advance(Function<NodeId, Contact> contacts, Consumer<PrivateKey> device) {
+        checkedNanos = host.nanoTime();
+        Instant now = host.instant();
+        if (age.created().isAfter(now)) {
+            age = new KeyAge(age.key(), now, age.pending());
+        }
+        if (clockWentBack) {
+            age = age.withPending(RotationReason.CLOCK);
+        }
+        String blocker = RotationBlockers.beforeAnnouncing(gossip.view(), gossip.pendingPeers());
+        if (blocker != null || unblockedSince.isAfter(now)) {
+            unblockedSince = now;
+        }
+        String waiting = null;
+        try {
+            RotationReason reason = reason();
+            checkedReason = reason;
+            if (blocker != null && reason != RotationReason.CLOCK) {
+                boolean overdue = period != null && !age.due(period).isAfter(now);
+                waiting = reason != null || overdue ? blocker : null;
+                withdraw();
+            } else if (reason != null) {
+                waiting = step(reason, contacts, device);
+            }
+            publish();
+            if (!Objects.equals(age, saved)) {
+                age.save(files.directory());
+                saved = age;
+            }
+        } catch (IOException e) {
+            waiting = reason() == null ? waiting : e.getMessage();
+            LOG.log(Level.DEBUG, "key state not saved reason={0}", e.getMessage());
+        }
+        progress = new Progress(age, due(), waiting != null || reason() != null, waiting);
+    }
+
+    private @Nullable Instant due() {
+        if (period == null) {
+            return null;
+        }
+        Duration spread = Collections.min(List.of(OVERDUE_SPREAD, period.dividedBy(10)));
+        return Collections.max(List.of(age.due(period), unblockedSince.plus(age.jitter(spread))));
+    }
+
+    private @Nullable RotationReason reason() {
+        if (clockWentBack) {
+            return RotationReason.CLOCK;
+        }
+        if (age.pending() != null) {
+            return age.pending();
+        }
+        Instant due = due();
+        return next != null || (due != null && !due.isAfter(host.instant()))
+                ? RotationReason.SCHEDULE
+                : null;
+    }
+
+    /// Returns why the rotation waits, or null.
+    private @Nullable String step(
+            RotationReason reason, Function<NodeId, Contact> contacts, Consumer<PrivateKey> device)
+            throws IOException {
+        NextKey announced = next;
+        if (announced == null) {
+            PrivateKey secret = generate(host.random());
+            next = new NextKey(secret, new X25519().publicKey(secret), host.nanoTime());
+            return null;
+        }
+        publish(); // never use a key whose announcement failed
+        WireguardKeys keys = new WireguardKeys(age.key(), announced.key);
+        String blocker =
+                RotationBlockers.beforeSwitching(
+                        gossip.view(),
+                        contacts,
+                        peer -> confirmed.test(peer, keys),
+                        host.instant());
+        long waitedNanos = host.nanoTime() - announced.announcedNanos;
+        if (blocker != null && waitedNanos < reason.timeout.toNanos()) {
+            String limit =
+                    ". The key changes regardless after " + reason.timeout.toMinutes() + " min";
+            return waitedNanos < CHECK_NANOS ? null : blocker + limit;
+        }
+        files.saveTunnelKey(announced.secret);
+        gossip.publishKeys(new WireguardKeys(announced.key, null));
+        device.accept(announced.secret);
+        age = new KeyAge(announced.key, host.instant(), null);
+        next = null;
+        clockWentBack = false;
+        LOG.log(Level.INFO, "WireGuard key rotated reason={0}", reason.label());
+        if (blocker != null) {
+            LOG.log(Level.WARNING, "key rotation stopped waiting: {0}", blocker);
+        }
+        return null;
+    }
+
+    private void withdraw() {
+        if (next != null) {
+            next.secret.destroy();
+            next = null;
+        }
+    }
+
+    /// Makes the record match the keys in memory, also after a failed step.
+    private void publish() throws IOException {
+        NodeRecord own = gossip.view().own();
+        WireguardKeys keys =
+                new WireguardKeys(
+                        age.key(),
+                        next != null && RecordBudget.fitsNextKey(own.content()) ? next.key : null);
+        if (!keys.equals(own.wireguardKeys())) {
+            gossip.publishKeys(keys);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.key;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import warren.agent.member.MembersView;
+import warren.agent.peer.Contact;
+import warren.agent.problem.NameList;
+import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.RecordBudget;
+import warren.cluster.store.PendingPeer;
+
+/// The reasons for which a key rotation waits, as messages.
+final class RotationBlockers {
+    /// NAT keepalives are 25 seconds apart, and counters are read every five.
+    private static final Duration ACTIVE = Duration.ofSeconds(35);
+
+    private static final int NAMED = 4;
+
+    private RotationBlockers() {}
+
+    /// Why the next key cannot be announced; null if it can.
+    static @Nullable String beforeAnnouncing(MembersView view, List<PendingPeer> pending) {
+        List<String> older = new ArrayList<>();
+        for (Member each : view.members()) {
+            if (each.state().isListed() && !each.record().supports(Capability.KEY_ROTATION)) {
+                older.add(each.record().name());
+            }
+        }
+        pending.forEach(each -> older.add(each.name()));
+        if (!older.isEmpty()) {
+            return "the key-rotation capability is missing on "
+                    + NameList.of(older, NAMED)
+                    + "; upgrade Warren or make room in a full node record there, or run `warren forget NODE` for a node that is gone";
+        }
+        return RecordBudget.fitsNextKey(view.own().content())
+                ? null
+                : "this node's record has no room for the next key; " + RecordBudget.REMEDY;
+    }
+
+    /// Why switching now would interrupt traffic; null if it would not. Offline peers do not count:
+    /// they catch up later.
+    static @Nullable String beforeSwitching(
+            MembersView view,
+            Function<NodeId, Contact> contacts,
+            Predicate<NodeId> confirmed,
+            Instant now) {
+        List<String> unconfirmed =
+                view.members().stream()
+                        .filter(each -> isActive(contacts.apply(each.id()), now))
+                        .filter(each -> !confirmed.test(each.id()))
+                        .map(each -> each.record().name())
+                        .toList();
+        return unconfirmed.isEmpty()
+                ? null
+                : "no confirmation of the next key from "
+                        + NameList.of(unconfirmed, NAMED)
+                        + "; check that the agent runs there, and on any relay in between";
+    }
+
+    private static boolean isActive(Contact contact, Instant now) {
+        return contact.hasReceived()
+                && Duration.between(contact.lastReceived(), now).abs().compareTo(ACTIVE) < 0;
+    }
+}

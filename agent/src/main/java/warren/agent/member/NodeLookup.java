@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+import warren.agent.problem.Refusal;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeRecord;
+import warren.control.RefusedException;
+import warren.control.text.NameText;
+
+/// Finds the node that a user means by its name, its id, or an id prefix as shown by `warren
+/// peers`.
+public final class NodeLookup {
+    /// The shortest id prefix that is accepted. Anything shorter is probably a typing error.
+    private static final int MIN_ID = 4;
+
+    private NodeLookup() {}
+
+    /// Tolerates quotes, the DNS domain and case, but an exact match wins.
+    public static Member find(String wanted, MembersView view) throws RefusedException {
+        for (String spelling : NameText.spellings(wanted)) {
+            Member found = match(spelling, view, String::equals);
+            if (found == null) {
+                found = match(spelling, view, String::equalsIgnoreCase);
+            }
+            if (found != null) {
+                return found;
+            }
+        }
+        throw unknown(wanted);
+    }
+
+    public static Member findExactly(String wanted, MembersView view) throws RefusedException {
+        Member found = match(wanted, view, String::equals);
+        if (found == null) {
+            throw unknown(wanted);
+        }
+        return found;
+    }
+
+    private static RefusedException unknown(String wanted) {
+        return Refusal.of("no node named " + wanted, "see `warren peers`");
+    }
+
+    public static boolean isLocal(
+            String wanted, MembersView view, BiPredicate<String, String> same) {
+        return same.test(wanted, view.own().name())
+                || same.test(wanted, view.own().id().toString());
+    }
+
+    /// Null if no node matches.
+    ///
+    /// @throws RefusedException if the local node or several nodes match
+    public static @Nullable Member match(
+            String wanted, MembersView view, BiPredicate<String, String> same)
+            throws RefusedException {
+        List<Member> all = view.members().stream().filter(each -> is(each, wanted, same)).toList();
+        List<Member> listed = all.stream().filter(each -> each.state().isListed()).toList();
+        List<Member> found = listed.isEmpty() ? all : listed;
+        boolean own = isLocal(wanted, view, same);
+        if (own && found.isEmpty()) {
+            throw Refusal.of(
+                    "that is the local node",
+                    "leave with `warren leave`, or evict it from another node");
+        }
+        if (found.isEmpty()) {
+            return null;
+        }
+        if (found.size() > 1 || own) {
+            throw ambiguous(wanted, own ? view.own() : null, found);
+        }
+        return found.getFirst();
+    }
+
+    private static RefusedException ambiguous(
+            String wanted, @Nullable NodeRecord own, List<Member> found) {
+        List<String> ids = new ArrayList<>();
+        if (own != null) {
+            ids.add(own.id() + " (this node)");
+        }
+        for (Member member : found) {
+            String state = member.state().name().toLowerCase(Locale.ROOT);
+            ids.add(member.id() + " (" + state + ")");
+        }
+        return Refusal.of(
+                ids.size() + " nodes are called " + wanted + ": " + String.join(", ", ids),
+                "specify one by its ID");
+    }
+
+    private static boolean is(Member member, String wanted, BiPredicate<String, String> same) {
+        String id = member.id().toString();
+        String prefix = id.substring(0, Math.min(id.length(), wanted.length()));
+        return same.test(wanted, member.record().name())
+                || (wanted.length() >= MIN_ID && same.test(wanted, prefix));
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.tunnel;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import warren.agent.kernel.Change;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.Snapshot;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
+import warren.linux.route.Link;
+import warren.net.DeviceState;
+import warren.net.PrivateKey;
+
+/// Manages the ownership of the tunnel's network interface. Confined to the reconcile loop.
+public record TunnelLink(Tunnel tunnel, Kernel kernel) {
+    private static final Logger LOG = System.getLogger(TunnelLink.class.getName());
+
+    /// The kinds of link that a tunnel of ours can be, see [Tunnel#kind()].
+    private static final List<String> TUNNEL_KINDS = List.of("tun", "wireguard");
+
+    /// Fails if another program's interface has the tunnel's name.
+    public void prepare(Snapshot snapshot, PrivateKey privateKey) throws IOException {
+        Link before = snapshot.link(tunnel.interfaceName());
+        if (before != null
+                && !Snapshot.isOurs(before)
+                && !tunnel.isStarting()
+                && !holdsOurKey(privateKey)) {
+            throw new ProblemException(
+                    ProblemCode.INTERFACE_IN_USE.of(
+                            "interface " + before.name() + " already exists and is not Warren's",
+                            "remove it, or restart the agent to use another name"),
+                    null);
+        }
+    }
+
+    /// Marks the running tunnel's interface as Warren's and returns it.
+    public Link mark(Snapshot snapshot, Tunnel.Found found) throws IOException {
+        Link before = snapshot.link(tunnel.interfaceName());
+        if (before != null && found == Tunnel.Found.RUNNING && Snapshot.isOurs(before)) {
+            return before;
+        }
+        Link link = kernel.snapshot().link(tunnel.interfaceName());
+        if (link == null) {
+            throw new IOException(
+                    "interface "
+                            + tunnel.interfaceName()
+                            + " is missing although its device is running");
+        }
+        if (!Snapshot.isOurs(link)) {
+            kernel.apply(new Change.SetLink(link.index(), NodeNetwork.marked()));
+        }
+        return link;
+    }
+
+    /// Removes tunnels of ours with other names, as after the setting was changed. Deleting the
+    /// interface stops the device.
+    public void removeFormer(Snapshot snapshot) throws IOException {
+        for (Link link : snapshot.links()) {
+            boolean former =
+                    Snapshot.isOurs(link)
+                            && TUNNEL_KINDS.contains(String.valueOf(link.kind()))
+                            && !link.name().equals(tunnel.interfaceName())
+                            && !link.name().equals(NodeNetwork.DEVICE_LINK);
+            if (former) {
+                kernel.apply(new Change.DeleteLink(link.index()));
+                LOG.log(Level.INFO, "former tunnel removed interface={0}", link.name());
+            }
+        }
+    }
+
+    private boolean holdsOurKey(PrivateKey privateKey) {
+        try {
+            DeviceState state = tunnel.state();
+            boolean ours = Objects.equals(privateKey, state.privateKey());
+            state.destroy();
+            return ours;
+        } catch (IOException _) {
+            // No device responds for the interface, so it is not one of our devices.
+            return false;
+        }
+    }
+}

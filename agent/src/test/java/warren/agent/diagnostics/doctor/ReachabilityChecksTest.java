@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.problem.CheckResult;
+import warren.control.Step;
+import warren.net.WebSocketUrl;
+import warren.websocket.DialException;
+import warren.websocket.DialException.Kind;
+
+/// Which failed connections to this node make `doctor` fail.
+final class ReachabilityChecksTest {
+    @ParameterizedTest
+    @CsvSource({
+        "BAD, false, BAD",
+        "UNKNOWN, false, BAD",
+        "GOOD, false, UNKNOWN",
+        "BAD, true, UNKNOWN"
+    })
+    void aFailureAtTheJoinPortCountsOnlyWithoutAnotherExplanation(
+            Step.State other, boolean restricted, Step.State expected) {
+        List<Step> attempts =
+                List.of(Step.bad("d", "TCP", "open that port"), new Step("b", "TCP", other, ""));
+        assertEquals(
+                expected, JoinPortCheck.interpret("a", attempts, restricted).getFirst().state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_UPGRADE, BAD, Upgrade and Connection headers",
+        "REDIRECT, BAD, final URL",
+        "REFUSED, UNKNOWN, are running",
+        "CERTIFICATE, UNKNOWN, fingerprint",
+        "PROXY_SCHEME, UNKNOWN, NTLM"
+    })
+    void aFailureAtTheOwnUrlCountsOnlyIfOthersWouldSeeIt(
+            Kind kind, Step.State expected, String remedy) {
+        CheckResult result =
+                EntryPointCheck.failed(
+                        WebSocketUrl.parse("wss://a.example"), new DialException(kind, "failed"));
+        Step step = Steps.of("a", result).getFirst();
+        assertEquals(expected, step.state());
+        assertTrue(step.text().contains(remedy), step.text());
+    }
+}

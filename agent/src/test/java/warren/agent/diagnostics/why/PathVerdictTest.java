@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.status.HealthReport;
+import warren.agent.diagnostics.status.PeerEvidence;
+import warren.agent.diagnostics.status.RouteLookup;
+import warren.agent.diagnostics.status.SilentPeer;
+import warren.agent.map.SelectedPath;
+import warren.agent.problem.ProblemCode;
+import warren.agent.store.TestNodes;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.PathSide;
+import warren.control.PeerCount;
+import warren.control.Step;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+/// Why a container on a connected node does not answer. `HealthReportTest` covers silent nodes.
+class PathVerdictTest {
+    private static final String TARGET = "10.100.0.3";
+
+    private static PathSide side(
+            String name, long clock, ProblemCode problem, String link, String container) {
+        PathEndFacts checks =
+                new PathEndFacts(
+                        name,
+                        Stream.ofNullable(problem).map(code -> code.of("cause", "remedy")).toList(),
+                        null,
+                        List.of(new RouteLookup(TARGET, link, "wg0")),
+                        Stream.ofNullable(container)
+                                .map(
+                                        state ->
+                                                new PathEndFacts.ContainerState(
+                                                        "web",
+                                                        TARGET,
+                                                        "/run/netns/web",
+                                                        !state.equals("down"),
+                                                        state.equals("up"),
+                                                        null))
+                                .toList(),
+                        List.of());
+        return new PathSide(name, clock, 1L, checks.steps(), checks.findings());
+    }
+
+    private static SelectedPath selected(String kind) {
+        IpAddress address = IpAddress.parse("192.0.2.3");
+        return switch (kind) {
+            case "direct" -> new SelectedPath.Direct(List.of(), 1420);
+            case "vxlan" -> new SelectedPath.Vxlan(List.of(), 1420, address);
+            default -> new SelectedPath.Relayed(Endpoint.of(address, 1), new NodeId(0, 3), 1420);
+        };
+    }
+
+    private static Explanation explain(
+            PathSide own, PathSide remote, String kind, boolean large, boolean answers) {
+        NodeRecord record = TestNodes.node("b", 2).own();
+        Member b =
+                new Member(
+                        record,
+                        NodeAddress.of(TestNodes.CLUSTER, record.id()),
+                        MemberState.ALIVE,
+                        0);
+        PeerEvidence peer =
+                new PeerEvidence(
+                        new SilentPeer(b, Instant.EPOCH),
+                        Instant.EPOCH,
+                        "b",
+                        51820,
+                        Set.of(PeerEvidence.Fact.AGENT_REPLY),
+                        null,
+                        null,
+                        List.of(),
+                        List.of(),
+                        null,
+                        remote);
+        return new PathVerdict(
+                        own,
+                        peer,
+                        new HealthReport(
+                                new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of()),
+                        TARGET,
+                        new PathVerdict.Path(
+                                selected(kind), kind, 1420, large, answers, true, List.of()))
+                .explain();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    # a's route | b's problem | container | path | large packets pass | code | verdict
+    eth0 | | up | direct | true | route-conflict | on a, this host sends packets for 10.100.0.3 to eth0
+    | | up | direct | true | route-conflict | on a, this host has no route
+    wg0 | FIREWALL_DROPS_FORWARDING | up | direct | true | firewall-drops-forwarding | on b, cause
+    wg0 | RULESET_FAILED | down | direct | true | ruleset-failed | on b, cause
+    wg0 | FIREWALL_DROPS_TUNNEL | silent | direct | true | container-firewall | on b, container web
+    wg0 | | down | direct | true | container-down | on b, container web
+    wg0 | | | vxlan | true | container-missing | b has no container
+    wg0 | | up | vxlan | true | vxlan-blocked | container traffic uses VXLAN
+    wg0 | DUPLICATE_NAME | up | direct | true | container-unreachable | 10.100.0.3 answers only its own node
+    wg0 | | up | direct | false | mtu-black-hole | small packets pass
+    """)
+    void namesOneCause(
+            String link,
+            ProblemCode problem,
+            String container,
+            String kind,
+            boolean large,
+            String code,
+            String verdict) {
+        Explanation found =
+                explain(
+                        side("a", 0, null, link, null),
+                        side("b", 0, problem, "wg0", container),
+                        kind,
+                        large,
+                        false);
+        assertFalse(found.good());
+        assertEquals(List.of(code), found.findings().stream().map(Finding::code).toList());
+        assertTrue(
+                found.verdict().startsWith("a does not reach 10.100.0.3 on b: " + verdict),
+                found.verdict());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"direct, false", "relayed by c, true"})
+    void dropsAtThePeersTunnelPortMatterOnlyOnARelayedPath(String kind, boolean blamed) {
+        Explanation found =
+                explain(
+                        side("a", 0, null, "wg0", null),
+                        side("b", 0, ProblemCode.FIREWALL_DROPS_TUNNEL, "wg0", "up"),
+                        kind,
+                        true,
+                        true);
+        assertTrue(found.good());
+        assertEquals(List.of(), found.steps().stream().filter(Step::isBad).toList());
+        assertEquals(blamed, ProblemCode.FIREWALL_FORCES_RELAY.isIn(found.findings()));
+        assertEquals(
+                blamed,
+                found.verdict().contains("But on b, cause, and traffic with a needs a relay"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIREWALL_DROPS_DNS", "FIREWALL_DROPS_TUNNEL", "VXLAN_BLOCKED"})
+    void aDroppingFirewallIsNotReportedHealthy(ProblemCode drops) {
+        assertFalse(side("a", 0, drops, "wg0", null).steps().toString().contains(Steps.NO_DROPS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10 min", "300, 5 h", "575999, 399 days"})
+    void clockSkewIsMentionedButIsNoFailure(long minutes, String text) {
+        Explanation found =
+                explain(
+                        side("a", 0, null, "wg0", null),
+                        side("b", minutes * 60_000, null, "wg0", "up"),
+                        "direct",
+                        true,
+                        true);
+        assertTrue(found.good());
+        assertTrue(
+                found.verdict().contains("1420 bytes). But the clock of b is " + text + " ahead"),
+                found.verdict());
+    }
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import warren.agent.container.AccessRule;
+import warren.agent.container.Container;
+import warren.agent.container.ContainerNames;
+import warren.agent.node.PluginTest;
+import warren.net.IpAddress;
+
+/// The test plays the Docker loop, and decides when each background request completes.
+@Timeout(180)
+class DockerWatchTest extends PluginTest {
+    private final FakeDocker docker = new FakeDocker();
+    private final List<Runnable> requests = new ArrayList<>();
+    private DockerWatch watch;
+    private @Nullable Thread reader;
+    private long nowNanos;
+    private int reconciled;
+
+    @BeforeEach
+    void createWatch() throws IOException {
+        watch =
+                new DockerWatch(
+                        docker, attachments(), requests::add, () -> {}, () -> ++reconciled > 0);
+    }
+
+    @AfterEach
+    void endStream() throws InterruptedException {
+        Thread running = reader;
+        if (running != null) {
+            docker.stream.put(Optional.empty());
+            running.join();
+            reader = null;
+        }
+    }
+
+    private void pass(int seconds) throws IOException {
+        nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+        watch.run(nowNanos);
+    }
+
+    private void connect(String daemon) throws Exception {
+        docker.daemons = Set.of(daemon);
+        pass(1);
+        reader = Thread.startVirtualThread(requests.removeFirst());
+        docker.idle.acquire();
+        pass(0);
+    }
+
+    private void emit(String action, String container, String network) throws Exception {
+        docker.stream.put(Optional.of(new DockerEvent(action, container, network)));
+        docker.idle.acquire();
+        pass(0);
+    }
+
+    @Test
+    void aStoppedOrStoppingDockerIsLeftAlone() throws Exception {
+        pass(600);
+        assertEquals(List.of(), requests);
+        connect("first");
+        emit("health_status: unhealthy", "a", "");
+        emit("disconnect", "a", "net");
+        emit("destroy", "a", "");
+        endStream();
+        pass(0);
+        pass(90);
+        docker.daemons = Set.of();
+        watch.networksChanged();
+        pass(600);
+        assertEquals(List.of(), requests);
+        assertEquals(1, reconciled);
+        connect("second");
+        assertEquals(2, reconciled);
+    }
+
+    @Test
+    void aBrokenStreamIsReopenedIfDockerKeepsRunning() throws Exception {
+        connect("first");
+        endStream();
+        pass(0);
+        pass(120);
+        assertEquals(1, requests.size());
+    }
+
+    @Test
+    void aDriverCallConnectsToAnUndetectedDocker() throws Exception {
+        watch.dockerIsActive();
+        pass(0);
+        assertEquals(1, requests.size());
+    }
+
+    @Test
+    void networksAreReconciledOnRemovalAndOnRequest() throws Exception {
+        connect("first");
+        emit("destroy", "", "net");
+        assertEquals(2, reconciled);
+        watch.networksChanged();
+        pass(0);
+        assertEquals(3, reconciled);
+    }
+
+    @Test
+    void aFailedInspectionIsRetriedBeforeThePeriodicResync() throws Exception {
+        docker.containers(
+                """
+     {"Id":"a","NetworkSettings":{"Networks":{"warren":{"EndpointID":"e"}}}}""");
+        docker.answers.put("/containers/a/json", "");
+        connect("first");
+        requests.removeFirst().run();
+        docker.answers.remove("/containers/a/json");
+        pass(0);
+        pass(30);
+        requests.removeFirst().run();
+        pass(0);
+        pass(200);
+        assertEquals(List.of(), requests);
+        pass(100);
+        assertEquals(1, requests.size());
+    }
+
+    @Test
+    void theOnlyRestartAttemptWaitsForTheTunnel() throws Exception {
+        rebootWithoutTunnel();
+        createWatch();
+        docker.containers(
+                """
+            {"Id":"a","State":"exited"}""");
+        connect("first");
+        assertEquals(List.of(), requests);
+        repairTunnel();
+        pass(1);
+        assertEquals(1, requests.size());
+    }
+
+    @Test
+    void aRuleInALabelIsReportedUnlessTheConnectionHasOne() throws Exception {
+        String json =
+                """
+    {"Id":"a","Name":"/db","Config":{"Labels":{"Name":"x","warren.allow":"%s"}},
+     "NetworkSettings":{"Networks":{"warren":{"EndpointID":"e"}}}}"""
+                        .formatted("x".repeat(100_000));
+        docker.containers(json);
+        docker.answers.put("/containers/a/json", json);
+        connect("first");
+        requests.removeFirst().run();
+        pass(0);
+
+        String report = watch.ignoredRules(List.of(attached(null))).toString();
+        assertTrue(report.matches(".*rule-ignored.*db is open.*label.*driver_opts.*"), report);
+        assertEquals(List.of(), watch.ignoredRules(List.of(attached(AccessRule.parse("web")))));
+        assertEquals("{\"warren.allow\":\"\"}", docker.list().at("/0/Config/Labels").toString());
+    }
+
+    private static Container attached(@Nullable AccessRule rule) {
+        return new Container(
+                DockerPlugin.key("e"),
+                ContainerNames.of("db"),
+                Path.of("/none"),
+                null,
+                IpAddress.parse("10.100.0.2"),
+                "eth0",
+                rule);
+    }
+}
