@@ -25,7 +25,7 @@ class BatchingSocket extends Socket {
     private volatile boolean corked;
     private @Nullable InputStream kernelInput;
 
-    /// For a client.
+    /// Creates an unconnected client socket.
     BatchingSocket() {
         super(Proxy.NO_PROXY);
     }
@@ -35,7 +35,8 @@ class BatchingSocket extends Socket {
         super(impl);
     }
 
-    /// @param action runs whenever all buffered input has been consumed, so before any wait
+    /// @param action runs before each read from the kernel, which may block. All buffered input has
+    ///     been consumed by then
     final void beforeRead(Flushable action) {
         beforeRead = action;
     }

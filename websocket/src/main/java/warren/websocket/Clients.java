@@ -11,16 +11,19 @@ import warren.net.limit.TokenBucket;
 /// The clients of an entry point that exchange datagrams, each at a [Loopback] address of its own.
 /// Thread-safe.
 final class Clients {
-    /// A cluster's nodes, and the connections that have not authenticated.
+    /// The maximum number of clients: enough for all nodes of a cluster, plus the connections that
+    /// have not authenticated yet.
     static final int MAX = 1280;
 
     static final long AUTHENTICATION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// A member gets a reply at least every two minutes. If both its agent and its traffic have
-    /// stopped, its connection expires and it opens a new one.
+    /// An authenticated connection expires if this node sends the client no datagram for this long.
+    /// A member normally gets a reply at least every two minutes. If the member's agent is stopped
+    /// and there is no traffic, the connection expires and the member reconnects.
     static final long REAUTHENTICATION_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /// Before authentication: enough for handshakes and probes.
+    /// The burst size, in datagrams, of the rate limit for an unauthenticated client. It is enough
+    /// for handshakes and probes.
     private static final int BURST = 100;
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -72,8 +75,9 @@ final class Clients {
         return stream.isDead(nowNanos) || stream.unauthenticatedNanos(nowNanos) > limitNanos;
     }
 
-    /// The address follows from the token, so a client keeps its sessions and its place in the
-    /// relay when it reconnects, also while the agents are stopped.
+    /// Registers a client and returns its loopback address. The address is derived from the
+    /// client's token, so a client that reconnects keeps its WireGuard sessions and its relay
+    /// registration, even while the agents are stopped.
     private synchronized int add(Client client) throws IOException {
         for (long number = client.token.getLeastSignificantBits(); ; number++) {
             int address = Loopback.Role.CLIENT.address(number);

@@ -19,10 +19,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The caller's thread receives, and a thread of its own sends, so a slow peer delays no other
 /// connection.
 final class DatagramStream implements Closeable {
-    /// Takes the datagrams of each message. It may hold them back until it is flushed, which
-    /// happens before each wait for more.
+    /// Consumes the datagrams of each received message. A receiver may buffer datagrams until it is
+    /// flushed, which happens before the stream waits for more input.
     interface Receiver extends Flushable {
-        /// @return false if they are malformed
+        /// @return false if the datagrams are malformed
         boolean receive(ByteBuffer datagrams) throws IOException;
     }
 
@@ -38,7 +38,8 @@ final class DatagramStream implements Closeable {
 
     static final long IDLE_NANOS = 3 * HEARTBEAT_NANOS;
 
-    /// A new connection then beats TCP's exponential backoff.
+    /// The connection counts as dead if the peer acknowledges none of the outstanding bytes for
+    /// this long. By then, reconnecting is faster than waiting for TCP's exponential backoff.
     static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final WebSocketConnection connection;
@@ -52,7 +53,7 @@ final class DatagramStream implements Closeable {
     @GuardedBy("lock")
     private final SendWindow window = new SendWindow();
 
-    /// Bytes of datagrams with their headers; wraps around.
+    /// The total bytes of datagrams received, including their headers. The count wraps around.
     @GuardedBy("lock")
     private int received;
 
@@ -99,18 +100,21 @@ final class DatagramStream implements Closeable {
         }
     }
 
-    /// Whether this node has sent the peer anything but a cookie. Its tunnel, relay and agent reply
-    /// only to members.
+    /// Whether this node has sent the peer any datagram other than a WireGuard cookie reply. That
+    /// shows that the peer is a member, because the local tunnel, relay and agent reply only to
+    /// members.
     boolean isAuthenticated() {
         return authenticated;
     }
 
-    /// The time since that last happened, or since the connection was opened.
+    /// The time since this node last sent the peer a datagram other than a cookie reply, or since
+    /// the connection was opened if it has sent none.
     long unauthenticatedNanos(long nowNanos) {
         return nowNanos - authenticatedNanos;
     }
 
-    /// Whether the peer has stopped sending or receiving. Also frees the packets that wait for it.
+    /// Whether the peer has stopped sending messages or acknowledging data. As a side effect, drops
+    /// expired packets from the send queue.
     boolean isDead(long nowNanos) {
         lock.lock();
         try {

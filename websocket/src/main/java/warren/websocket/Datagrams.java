@@ -5,17 +5,19 @@ import java.nio.ByteBuffer;
 
 /// The datagrams in a message: each has a channel (1 bit), a length (15 bits) and its bytes.
 final class Datagrams {
-    /// The entry point's tunnel and its relay. A client can name no other destination.
+    /// The two channels, which lead to the entry point's tunnel and to its relay. A client cannot
+    /// address any other destination.
     static final int TUNNEL = 0;
 
     static final int RELAY = 1;
 
     static final int HEADER = 2;
 
-    /// Paths over WebSocket have an MTU of 1280, but a few packets may precede that route.
+    /// The maximum length of a datagram. Paths over WebSocket have an MTU of 1280, but a few larger
+    /// packets may be sent before the route with that MTU is installed.
     static final int MAX_LENGTH = 1536;
 
-    /// The first byte of two WireGuard messages: whitepaper section 5.4.
+    /// Two WireGuard message types. The type is a message's first byte (whitepaper, section 5.4).
     static final int COOKIE_REPLY = 3;
 
     static final int TRANSPORT = 4;

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import warren.linux.udp.SendBatch;
 import warren.websocket.LoopbackPort.Route;
 
-/// Sends the datagrams that one stream receives to 127.0.0.1. What the socket does not take at once
-/// is dropped. Confined to the receiving thread.
+/// Forwards the datagrams received on one stream to 127.0.0.1. Datagrams that the UDP socket cannot
+/// send without blocking are dropped. Confined to the receiving thread.
 final class Delivery implements DatagramStream.Receiver, RunReader.Sink {
     private static final int LOCALHOST = 0x7f000001;
     private static final int MESSAGES = 16;

@@ -55,7 +55,8 @@ record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
             Dialer.Dialed dialed = new Dialer(now.proxies()).dial(url);
             opened = true;
             try (Watchdog watchdog = dialed.watchdog()) {
-                // Each entry point gets its own token, so none can displace this node at another.
+                // The token differs for each entry point. Otherwise one entry point could use it to
+                // take over this node's endpoint at another entry point.
                 UUID token =
                         UUID.nameUUIDFromBytes((now.secret() + " " + number).getBytes(US_ASCII));
                 dialed.connection().send(new Hello.Tunnel(token).encode());

@@ -11,15 +11,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;
 
-/// A reusable buffer for one frame (RFC 6455, section 5.2). Whole binary messages bypass the
-/// library, whose bytewise masking takes several times as long as TLS. Not thread-safe.
+/// A reusable buffer for one frame (RFC 6455, section 5.2). Unfragmented binary messages bypass the
+/// Java-WebSocket library, whose bytewise masking takes several times as long as TLS. Not
+/// thread-safe.
 final class Frame {
     private static final int FINAL = 0x80;
     private static final int BINARY = 0x02;
     private static final int CONTROL = 0x08;
     private static final int MASKED = 0x80;
 
-    /// In place of a length: it follows in two bytes, or in eight.
+    /// Special values of the 7-bit length field: the real length follows in two or in eight bytes.
     private static final int LENGTH_16 = 126;
 
     private static final int LENGTH_64 = 127;
@@ -87,7 +88,8 @@ final class Frame {
         return buffer.limit(end).position(0);
     }
 
-    /// Unmasks it in place, so call it once.
+    /// Returns the payload after unmasking it in place. Call this only once per frame, because a
+    /// second call would mask the payload again.
     ByteBuffer payload() {
         applyMask();
         return buffer.limit(end).position(start);

@@ -14,7 +14,8 @@ sealed interface Hello {
 
     byte AGENT_STOPPED = 1;
 
-    /// @param token secret; a connection with the same one takes over the client's endpoint
+    /// @param token a secret that identifies the client. A new connection with the same token takes
+    ///     over the client's loopback endpoint
     record Tunnel(UUID token) implements Hello {
         @Override
         public ByteBuffer encode() {

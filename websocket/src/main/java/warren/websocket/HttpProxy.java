@@ -26,7 +26,8 @@ public record HttpProxy(String host, int port, @Nullable String credentials) {
 
     /// @param text `[http://][USER:PASSWORD@]HOST[:PORT]`, in which the credentials may be
     ///     percent-encoded
-    /// @throws IllegalArgumentException with a message that repeats none of the text
+    /// @throws IllegalArgumentException if `text` is invalid. The message never quotes `text`,
+    ///     which may contain a password
     public static HttpProxy parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
         int port = 0;

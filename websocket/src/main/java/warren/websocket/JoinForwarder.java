@@ -19,8 +19,8 @@ final class JoinForwarder {
 
     /// Returns when either side has closed its connection.
     ///
-    /// @param hash of the source. Each gets its own loopback address, because the agent limits
-    /// joins by source
+    /// @param hash the hash of the client's source, from [Sources#hash]. It selects the loopback
+    ///     address to connect from, because the agent limits joins per source address
     static void run(WebSocketConnection client, Watchdog watchdog, long hash, int joinPort)
             throws IOException {
         watchdog.expireAfter(JoinStream.TIMEOUT);

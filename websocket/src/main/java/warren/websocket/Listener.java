@@ -21,8 +21,9 @@ import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.limit.PendingConnections;
 
-/// An entry point's TCP port. Any host may connect, so each connection has its own virtual thread,
-/// and limits on rate, number and time until a member is at the other end.
+/// An entry point's TCP listener. Any host may connect, so each connection has its own virtual
+/// thread. Connections that have not authenticated as a member are limited in rate, number and
+/// lifetime.
 final class Listener implements Closeable {
     private static final Logger LOG = System.getLogger(Listener.class.getName());
 
@@ -133,7 +134,8 @@ final class Listener implements Closeable {
                     WebSocketConnection.accept(
                             new SequenceInputStream(consumed, client.getInputStream()),
                             client.getOutputStream());
-            // On the wildcard address, a private peer may be any client behind a port forward.
+            // If the listener is bound to the wildcard address, a peer with a private address may
+            // be any client behind a port forward, so its X-Forwarded-For header is not trusted.
             boolean proxied =
                     client.getInetAddress().isLoopbackAddress()
                             || !socket.getInetAddress().isAnyLocalAddress();

@@ -8,8 +8,8 @@ import warren.net.IpAddress;
 /// The loopback endpoints at which a node's tunnel and relay see the other end of a WebSocket
 /// connection. They are derived from 22 bits of a number, so they survive restarts.
 public final class Loopback {
-    /// Privileged, so that no other user can take it, and below the range in which RPC services
-    /// pick random ports.
+    /// The UDP port of all these endpoints. It is privileged, so that no unprivileged user can bind
+    /// it, and below the range in which RPC services pick random ports.
     public static final int PORT = 293;
 
     /// What an endpoint leads to. Each has one of the last three /10 prefixes of 127.0.0.0/8.
@@ -41,7 +41,7 @@ public final class Loopback {
 
     private Loopback() {}
 
-    /// Null for any other endpoint.
+    /// Returns the role of an endpoint, or null if it is not a WebSocket loopback endpoint.
     public static @Nullable Role role(@Nullable Endpoint at) {
         if (at != null && at.port() == PORT && at.address().isV4()) {
             for (Role role : Role.values()) {

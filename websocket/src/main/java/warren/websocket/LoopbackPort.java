@@ -105,10 +105,11 @@ final class LoopbackPort implements Closeable {
         return socket;
     }
 
-    /// Runs a stream until its connection ends or the thread is interrupted. It takes over the
-    /// routes of an earlier one.
+    /// Runs a stream until its connection closes or the thread is interrupted. If an earlier stream
+    /// has the same routes, the new stream takes them over.
     ///
-    /// @param admit is asked for each received datagram; a refusal drops its whole run
+    /// @param admit called for each received datagram. If it returns false, the whole run that
+    ///     contains the datagram is dropped (see [RunReader])
     void serve(DatagramStream stream, Route tunnel, Route relay, BooleanSupplier admit)
             throws IOException {
         synchronized (targets) {

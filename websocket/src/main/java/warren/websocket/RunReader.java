@@ -7,9 +7,10 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import warren.linux.udp.SendBatch;
 
-/// Copies the [Datagrams] of consecutive messages to one buffer, and groups them into runs for UDP
-/// segmentation offload. Only transport messages form runs, because [Delivery] would divert a
-/// whole run that starts with a probe. Not thread-safe.
+/// Copies the [Datagrams] of consecutive messages to one buffer, and groups them into runs. A run
+/// is a sequence of datagrams that is sent as one unit with UDP segmentation offload. Only
+/// WireGuard transport messages are grouped, because [Delivery] would send a whole run to the probe
+/// port if its first datagram were a probe. Not thread-safe.
 final class RunReader {
     /// Receives a run of datagrams for one channel. All have `size` bytes, but the last may be
     /// shorter.

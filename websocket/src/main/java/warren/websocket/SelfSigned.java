@@ -18,8 +18,9 @@ import java.util.List;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
-/// Generates a P-256 key and a certificate (RFC 5280) that never expires. Clients check its
-/// fingerprint; its names are for proxies that inspect TLS, which copy them.
+/// Generates a P-256 key and a certificate (RFC 5280) that never expires. Clients check the
+/// certificate's fingerprint. The subject alternative names are for proxies that inspect TLS, which
+/// copy the names into the certificates that they issue.
 public final class SelfSigned {
     private static final byte[] ECDSA_WITH_SHA256 = sequence(oid("2a8648ce3d040302"));
     private static final byte[] COMMON_NAME = oid("550403");

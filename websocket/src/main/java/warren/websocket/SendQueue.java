@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// The datagrams that wait for one connection. It drops the oldest rather than delay new ones.
-/// Time is a parameter. Not thread-safe.
+/// The datagrams waiting to be sent on one connection. The queue drops the oldest datagrams rather
+/// than delay new ones. The caller passes in the current time. Not thread-safe.
 ///
-/// Probes and handshakes go first. Gossip is encrypted like all traffic, so the next class is every
-/// packet that is short enough to be gossip. Each class leaves half of the room to the later ones.
+/// There are three priority classes: `control` (probes and handshakes), `small` and `bulk`. Gossip
+/// is encrypted and cannot be recognized, so `small` holds every packet that is short enough to be
+/// gossip. Under load, each class leaves half of its bandwidth to the lower-priority classes.
 final class SendQueue {
     static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// A lost probe or gossip datagram looks like a failure, so they outlast a TCP retransmission
-    /// unless a flood displaces them.
+    /// The maximum age of `control` and `small` packets. A lost probe or gossip datagram looks like
+    /// a failure, so these packets stay queued long enough to outlast a TCP retransmission, unless
+    /// their class holds more than [#URGENT_CAPACITY] packets.
     static final long MAX_URGENT_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The longest gossip datagram with its IPv6, UDP and WireGuard headers and padding.
@@ -37,7 +39,8 @@ final class SendQueue {
         long queuedNanos;
     }
 
-    /// Shared, so that memory follows the total traffic rather than each connection's peak.
+    /// A pool of unused packets. All connections share it, so that memory use depends on the total
+    /// traffic rather than on each connection's peak.
     private static final ArrayBlockingQueue<Packet> FREE = new ArrayBlockingQueue<>(4 * CAPACITY);
 
     private final ArrayDeque<Packet> control = new ArrayDeque<>();
@@ -45,7 +48,9 @@ final class SendQueue {
     private final ArrayDeque<Packet> bulk = new ArrayDeque<>();
     private final List<ArrayDeque<Packet>> classes = List.of(control, small, bulk);
 
-    /// The bytes that each class has sent while a later one waited, less those of the later ones.
+    /// For each class, the bytes it has sent while a lower-priority class was waiting, minus the
+    /// bytes that the lower-priority classes have sent. A class yields when it leads by more than
+    /// one full message.
     private final int[] lead = new int[classes.size()];
 
     boolean isEmpty() {

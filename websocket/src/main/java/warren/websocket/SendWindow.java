@@ -3,17 +3,18 @@ package warren.websocket;
 
 import java.util.concurrent.TimeUnit;
 
-/// Limits the unacknowledged bytes of a connection to what keeps its queueing delay small. Socket
-/// options cannot do that, because each proxy on the path has buffers of its own. Pure: time is a
-/// parameter.
+/// Limits the unacknowledged bytes of a connection to keep the queueing delay small. Socket options
+/// cannot do that, because each proxy on the path has buffers of its own. The caller passes in the
+/// current time.
 ///
-/// Once per round trip, the window becomes the delivery rate times the shortest round trip plus the
-/// tolerated delay. Byte counts wrap around.
+/// Once per round-trip time (RTT), the window moves towards this size: delivery rate * (minimum RTT
+/// plus queueing delay target). Byte counts wrap around.
 final class SendWindow {
     static final int MIN = 16 << 10;
     static final int MAX = 4 << 20;
 
-    /// The tolerated delay, or half of a longer round trip, so that the window still grows quickly.
+    /// The queueing delay target is 40 ms or half the minimum RTT, whichever is larger. The larger
+    /// target lets the window grow quickly on paths with a long RTT too.
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private int size = 2 * MIN;
@@ -72,7 +73,7 @@ final class SendWindow {
             size = Math.clamp(target, size, Math.min(2 * size, MAX));
         } else if (size > MIN) {
             size = Math.clamp(target, Math.max(size / 2, MIN), size);
-        } else { // the delay is not ours, so the path has become longer
+        } else { // the delay persists at the smallest window, so the path's RTT has increased
             shortestNanos += (roundTripNanos - shortestNanos) / 8;
         }
     }

@@ -45,7 +45,8 @@ public final class ServerCertificate {
     }
 
     /// @param pem the chain, leaf first, and an unencrypted key in PKCS #8, PKCS #1 or SEC 1
-    /// @throws IOException with a message that repeats none of the text
+    /// @throws IOException if `pem` is invalid. The message never quotes `pem`, which contains the
+    ///     private key
     public static ServerCertificate parse(String pem) throws IOException {
         List<MatchResult> blocks = BLOCK.matcher(pem).results().toList();
         List<X509Certificate> chain = new ArrayList<>();

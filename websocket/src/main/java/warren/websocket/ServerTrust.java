@@ -37,7 +37,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     private final @Nullable String fingerprint;
     private final List<Path> bundles;
 
-    /// @param bundles the first that exists counts
+    /// @param bundles candidate CA bundle files; only the first file that exists is used
     ServerTrust(@Nullable String fingerprint, List<Path> bundles) {
         this.fingerprint = fingerprint;
         this.bundles = bundles;
@@ -73,7 +73,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
                 : "this system rejects it: " + message;
     }
 
-    /// The server chose the text.
+    /// Truncates and sanitizes text for an error message, because the server controls the text.
     private static String printable(String text) {
         return text.substring(0, Math.min(text.length(), MAX_ISSUER_LENGTH))
                 .replaceAll("[^\\w .,=:*@()/-]", "?");

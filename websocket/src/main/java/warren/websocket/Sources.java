@@ -12,7 +12,8 @@ import warren.net.limit.TokenBucket;
 
 /// Finds the source of a connection, and limits how often each may connect. Thread-safe.
 final class Sources {
-    /// Enough for an office whose nodes share one address. A TLS handshake takes milliseconds.
+    /// How many connections one source may open in a burst. This is enough for an office whose
+    /// nodes share one address, and affordable because a TLS handshake takes only milliseconds.
     static final int BURST = 50;
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -28,8 +29,9 @@ final class Sources {
         Arrays.setAll(buckets, _ -> new TokenBucket(BURST, INTERVAL_NANOS));
     }
 
-    /// Only a reverse proxy at a private address is believed, and only for the address that it has
-    /// appended itself.
+    /// Returns the source that a connection counts against. `X-Forwarded-For` is trusted only if
+    /// the peer has a loopback or private address. Only the header's last address is used, because
+    /// the reverse proxy appended that address itself.
     ///
     /// @param forwardedFor the `X-Forwarded-For` header; empty if there is none
     static IpPrefix of(InetAddress peer, String forwardedFor) {
@@ -45,7 +47,7 @@ final class Sources {
                                 IpAddress.parse(forwardedFor.substring(last + 1).strip())
                                         .toInetAddress());
             } catch (IllegalArgumentException _) {
-                // All clients of that proxy count as one source.
+                // The header is missing or invalid, so the peer's own address is the source.
             }
         }
         return PendingConnections.source(address);
@@ -56,7 +58,7 @@ final class Sources {
         return buckets[(int) (hash(source) >>> 52)].take(nowNanos);
     }
 
-    /// Its high bits are unpredictable.
+    /// Hashes a source with a random seed. Use the high bits, which clients cannot predict.
     long hash(IpPrefix source) {
         return (source.address().high() ^ source.address().low() ^ seed) * 0x9e3779b97f4a7c15L;
     }

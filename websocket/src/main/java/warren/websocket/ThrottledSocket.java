@@ -20,7 +20,7 @@ final class ThrottledSocket extends BatchingSocket {
     /// buffer, which therefore does not grow.
     static final int STEP_BYTES = 1 << 10;
 
-    /// Accepts such sockets.
+    /// A server socket that accepts each connection as a [ThrottledSocket].
     static final class Server extends ServerSocket {
         Server() throws IOException {}
 

@@ -24,7 +24,8 @@ final class Watchdog implements Closeable {
         this.expired = after(timeout);
     }
 
-    /// @param socket below any TLS, whose `close` may wait for a blocked write
+    /// @param socket the TCP socket rather than the TLS socket on top of it, because closing a TLS
+    ///     socket may wait for a blocked write
     static Watchdog start(Closeable socket, Duration timeout) {
         Watchdog watchdog = new Watchdog(socket, timeout);
         Thread.startVirtualThread(watchdog::watch);
@@ -40,7 +41,7 @@ final class Watchdog implements Closeable {
         expired = after(timeout);
     }
 
-    /// @param condition gets the current time twice a second
+    /// @param condition called twice a second with `System.nanoTime()`; true closes the socket
     void expireIf(LongPredicate condition) {
         expired = condition;
     }

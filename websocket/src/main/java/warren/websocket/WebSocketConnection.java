@@ -105,7 +105,8 @@ final class WebSocketConnection {
         return connection;
     }
 
-    /// The library gets the whole head at once, because it would parse it again for each part.
+    /// Passes the whole HTTP head to the library in one call. If the head arrived in parts, the
+    /// library would parse it from the start for each part.
     private void open(byte[] head) throws IOException {
         decode(ByteBuffer.wrap(head));
         if (!protocol.isOpen()) {
@@ -149,8 +150,8 @@ final class WebSocketConnection {
         return received.poll();
     }
 
-    /// Also sends the library's own replies, so that a peer that does not read them cannot queue
-    /// more.
+    /// Passes received bytes to the library, and writes its replies (such as pongs) immediately. A
+    /// peer that does not read the replies then blocks this thread instead of growing a queue.
     private void decode(ByteBuffer bytes) throws IOException {
         try {
             protocol.decode(bytes);

@@ -4,7 +4,7 @@
 ///
 /// ```text
 /// tunnel -- LoopbackPort -- DatagramStream ==== DatagramStream -- LoopbackPort -- tunnel, relay
-///           EntryClient, Dialer                 Listener, ClientSession ------- join port
+///           EntryClient, Dialer                 Listener, JoinForwarder ------- join port
 /// ```
 @NullMarked
 package warren.websocket;

@@ -184,13 +184,13 @@ final class ListenerTest {
 
         // Ten heartbeats would exceed the test's timeout.
         for (int total = 3; total <= 30; total += 3) {
-            Thread.sleep(total % 2 * 20); // every other one finds the sender idle
+            Thread.sleep(total % 2 * 20); // every second datagram finds the sending thread idle
             send(client, Datagrams.TUNNEL, "a");
             assertEquals(total, client.receive().getInt());
         }
     }
 
-    /// Bursts fill several messages, and at most a default socket buffer.
+    /// Each burst spans several WebSocket messages, but fits a UDP socket's default buffer.
     @Test
     void aClientCarriesBurstsBothWaysUntilItIsInterrupted() throws Exception {
         Random random = new Random(Long.getLong("warren.seed", 1));
@@ -483,7 +483,8 @@ final class ListenerTest {
         assertTrue(count > 0 && count < 200, "received " + count);
     }
 
-    /// Only a lower bound on the time, which a slow machine cannot break.
+    /// Asserts only a lower bound on the elapsed time, so that a slow machine cannot fail the
+    /// check.
     @Test
     void anUnauthenticatedClientIsReadSlowly() throws IOException {
         long start = System.nanoTime();

@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import warren.net.WebSocketUrl;
 
-/// What a client or a proxy sends, and what users write.
+/// Fuzzes the parsers for input from clients, proxies and users.
 final class WebSocketFuzzTest {
     @FuzzTest
     void stream(byte[] bytes) {

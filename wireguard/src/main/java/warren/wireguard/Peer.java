@@ -42,7 +42,7 @@ public final class Peer {
     /// When to give up an unanswered handshake.
     private final Deadline attemptsEnd = new Deadline();
 
-    /// An initiator renews an old session only once because of received data.
+    /// Whether a received packet has already triggered a rekey since the last completed handshake.
     private volatile boolean renewedOnReceive;
 
     Peer(Device device, PublicKey publicKey) {
