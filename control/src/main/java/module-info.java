@@ -8,6 +8,9 @@ module warren.control {
     requires transitive tools.jackson.databind;
 
     exports warren.control;
+    exports warren.control.api to
+            warren.agent,
+            warren.cli;
     exports warren.control.text to
             warren.agent,
             warren.cli;

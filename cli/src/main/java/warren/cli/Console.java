@@ -6,10 +6,10 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.control.ControlClient;
+import warren.control.api.AgentClient;
 import warren.control.text.UserText;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.
@@ -17,21 +17,17 @@ import warren.control.text.UserText;
 /// @param in the stream for reading a token
 /// @param out the requested output, nothing else
 /// @param err progress, and the one line that says why a command failed
-/// @param agent the agent's API; only commands that need it call this
+/// @param socket of the agent's API
 /// @param config the agent's configuration file; null if unknown
 record Console(
-        InputStream in,
-        PrintStream out,
-        PrintStream err,
-        Supplier<ControlClient> agent,
-        @Nullable Path config) {
-    Console(InputStream in, PrintStream out, PrintStream err, Supplier<ControlClient> agent) {
-        this(in, out, err, agent, null);
+        InputStream in, PrintStream out, PrintStream err, Path socket, @Nullable Path config) {
+    Console(InputStream in, PrintStream out, PrintStream err, Path socket) {
+        this(in, out, err, socket, null);
     }
 
     static Console ofProcess() {
         return new Console(
-                System.in, System.out, System.err, ControlClient::local, AgentConfig.FILE);
+                System.in, System.out, System.err, ControlClient.SOCKET, AgentConfig.FILE);
     }
 
     /// Whether the session is interactive. Since JDK 25 `System.console()` is null without a
@@ -43,7 +39,12 @@ record Console(
     }
 
     ControlClient client() {
-        return agent.get();
+        return new ControlClient(socket);
+    }
+
+    /// Calls any route, including those that the exported [ControlClient] lacks.
+    AgentClient agent() {
+        return new AgentClient(socket);
     }
 
     /// Flushes the output and returns the exit code. Lost output, such as a token written to a full

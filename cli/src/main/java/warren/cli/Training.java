@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import warren.control.ContainerStatus;
-import warren.control.ControlClient;
 import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
@@ -58,11 +57,7 @@ final class Training {
         PrintStream nowhere =
                 new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
         Commands.run(
-                new Console(
-                        new ByteArrayInputStream(new byte[0]),
-                        nowhere,
-                        nowhere,
-                        () -> new ControlClient(socket)),
+                new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, socket),
                 arguments);
     }
 

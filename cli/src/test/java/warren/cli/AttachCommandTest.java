@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.Attachment;
-import warren.control.ControlClient;
 
 final class AttachCommandTest {
     @TempDir Path directory;
@@ -36,7 +35,7 @@ final class AttachCommandTest {
                         InputStream.nullInputStream(),
                         new PrintStream(OutputStream.nullOutputStream()),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        () -> new ControlClient(socket));
+                        socket);
         try (FakeAgent agent = new FakeAgent(socket)) {
             agent.answer(
                     "/v1/attach/protected",

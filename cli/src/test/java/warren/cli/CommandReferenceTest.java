@@ -3,7 +3,6 @@ package warren.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -58,8 +57,7 @@ final class CommandReferenceTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         Console console =
-                new Console(
-                        InputStream.nullInputStream(), out, out, () -> fail("help needs no agent"));
+                new Console(InputStream.nullInputStream(), out, out, Path.of("/no/agent.sock"));
         assertEquals(Exit.DONE, Commands.run(console, arguments));
         return bytes.toString(UTF_8);
     }

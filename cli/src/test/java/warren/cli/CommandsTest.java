@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 import warren.control.Status;
 
 final class CommandsTest {
@@ -55,7 +54,7 @@ final class CommandsTest {
                         new ByteArrayInputStream(stdin.getBytes(StandardCharsets.US_ASCII)),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        () -> new ControlClient(directory.resolve("agent.sock"))),
+                        directory.resolve("agent.sock")),
                 arguments);
     }
 
@@ -283,7 +282,7 @@ final class CommandsTest {
                         new ByteArrayInputStream(new byte[0]),
                         new PrintStream(full, false, StandardCharsets.UTF_8),
                         new PrintStream(said, true, StandardCharsets.UTF_8),
-                        () -> new ControlClient(directory.resolve("agent.sock")));
+                        directory.resolve("agent.sock"));
         assertEquals(Exit.FAILED, console.finish(Commands.run(console, "version")));
         assertEquals(
                 "warren: the output could not be written\n", said.toString(StandardCharsets.UTF_8));

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
@@ -84,7 +83,7 @@ final class DeviceCommandTest {
                             InputStream.nullInputStream(),
                             full,
                             new PrintStream(err, true, UTF_8),
-                            () -> new ControlClient(socket));
+                            socket);
             assertEquals(Exit.FAILED, Commands.run(console, "device", "add", "laptop"));
         }
         assertTrue(agent.requests().getLast().contains("/v1/devices/remove"));
@@ -139,7 +138,7 @@ final class DeviceCommandTest {
                         InputStream.nullInputStream(),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> new ControlClient(socket));
+                        socket);
         assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
         return out.toString(UTF_8);
     }

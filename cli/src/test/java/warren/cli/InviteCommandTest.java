@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.InvitationStatus;
 import warren.control.NewInvitation;
@@ -119,7 +118,7 @@ final class InviteCommandTest {
                         new ByteArrayInputStream("warren2.x".getBytes(UTF_8)),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> new ControlClient(socket));
+                        socket);
         assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
         return out.toString(UTF_8);
     }

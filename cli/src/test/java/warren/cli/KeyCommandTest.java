@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.ControlClient;
 import warren.control.KeyStatus;
 
 final class KeyCommandTest {
@@ -52,7 +51,7 @@ final class KeyCommandTest {
                         new ByteArrayInputStream(new byte[0]),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> new ControlClient(socket));
+                        socket);
         assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
         return out.toString(UTF_8);
     }

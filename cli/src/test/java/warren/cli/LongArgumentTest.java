@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 import warren.control.Problem;
 
 /// Messages repeat a long argument only in part, and still say what is wrong.
@@ -115,10 +114,7 @@ final class LongArgumentTest {
         PrintStream out = new PrintStream(screen, true, UTF_8);
         Console console =
                 new Console(
-                        InputStream.nullInputStream(),
-                        out,
-                        out,
-                        () -> new ControlClient(directory.resolve("agent.sock")));
+                        InputStream.nullInputStream(), out, out, directory.resolve("agent.sock"));
         var _ = Commands.run(console, arguments);
         return screen.toString(UTF_8);
     }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
-import warren.control.ControlClient;
 import warren.control.Message;
 import warren.control.Status;
 
@@ -81,7 +80,7 @@ final class MonitoringCommandsTest {
                         InputStream.nullInputStream(),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> null);
+                        socket);
         AtomicInteger frames = new AtomicInteger();
         Watch.run(
                 console,
@@ -107,7 +106,7 @@ final class MonitoringCommandsTest {
                         new ByteArrayInputStream(new byte[0]),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> new ControlClient(socket));
+                        socket);
         assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
         return out.toString(UTF_8);
     }

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 
 final class NetworkCommandTest {
     @TempDir Path directory;
@@ -61,7 +60,7 @@ final class NetworkCommandTest {
                         InputStream.nullInputStream(),
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(err, true, UTF_8),
-                        () -> new ControlClient(directory.resolve("agent.sock"))),
+                        directory.resolve("agent.sock")),
                 ("network " + line).split(" "));
     }
 }

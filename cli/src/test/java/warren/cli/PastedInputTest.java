@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.ControlClient;
 import warren.control.JoinRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
@@ -108,11 +107,7 @@ final class PastedInputTest {
     private Console console(InputStream in) {
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         return new Console(
-                in,
-                out,
-                out,
-                () -> new ControlClient(directory.resolve("agent.sock")),
-                directory.resolve("agent.conf"));
+                in, out, out, directory.resolve("agent.sock"), directory.resolve("agent.conf"));
     }
 
     private String token() {

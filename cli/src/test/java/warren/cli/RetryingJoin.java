@@ -4,7 +4,6 @@ package warren.cli;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import warren.control.ControlClient;
 
 /// Runs `warren join -` in its own process, with the agent whose socket is given.
 final class RetryingJoin {
@@ -16,7 +15,7 @@ final class RetryingJoin {
                         new ByteArrayInputStream("token".getBytes(StandardCharsets.US_ASCII)),
                         System.out,
                         System.err,
-                        () -> new ControlClient(Path.of(arguments[0])));
+                        Path.of(arguments[0]));
         Runtime.getRuntime().halt(Commands.run(console, "join", "-"));
     }
 }

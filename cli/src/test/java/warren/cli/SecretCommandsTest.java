@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.control.ControlClient;
 import warren.control.LaggingNode;
 import warren.control.MatrixRow;
 import warren.control.NodeStatus;
@@ -223,7 +222,7 @@ final class SecretCommandsTest {
                         new ByteArrayInputStream(new byte[0]),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        () -> new ControlClient(directory.resolve("agent.sock"))),
+                        directory.resolve("agent.sock")),
                 arguments);
     }
 

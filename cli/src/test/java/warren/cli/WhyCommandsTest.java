@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.ControlClient;
 
 /// The requests and output of `why`, `ping` and `doctor`.
 class WhyCommandsTest {
@@ -35,13 +34,13 @@ class WhyCommandsTest {
     }
 
     private int run(String... arguments) {
-        ControlClient client = new ControlClient(directory.resolve("agent.sock"));
+
         Console console =
                 new Console(
                         InputStream.nullInputStream(),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        () -> client);
+                        directory.resolve("agent.sock"));
         return Commands.run(console, arguments);
     }
 

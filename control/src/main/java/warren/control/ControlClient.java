@@ -3,8 +3,9 @@ package warren.control;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import warren.control.api.AgentClient;
+import warren.control.api.Routes;
 
 /// The client of the agent's API, over its Unix socket. Thread-safe: every call opens a connection
 /// and closes it.
@@ -18,17 +19,6 @@ public final class ControlClient {
     /// The file next to the socket that holds the agent's PID from startup on.
     public static final String LOCK = "agent.lock";
 
-    private static final Duration QUICK = Duration.ofSeconds(20);
-
-    /// Requests that change the node may have to wait until the tunnel's process has started.
-    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
-
-    /// A join tries every endpoint of the token in turn, at most 10 s each.
-    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
-
-    /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
-    private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(10);
-
     private final AgentClient http;
 
     public ControlClient(Path socket) {
@@ -40,193 +30,174 @@ public final class ControlClient {
     }
 
     public Membership init(InitRequest request) throws IOException {
-        return Message.read(
-                Membership.class, http.post("/v1/init", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.INIT, request);
     }
 
     public Membership join(JoinRequest request) throws IOException {
-        return Message.read(Membership.class, http.post("/v1/join", request.json(), JOIN_TIMEOUT));
+        return http.call(Routes.JOIN, request);
     }
 
     public Token token() throws IOException {
-        return Message.read(Token.class, http.get("/v1/token", QUICK));
+        return http.call(Routes.TOKEN);
     }
 
     public NewInvitation invite(InviteRequest request) throws IOException {
-        return Message.read(
-                NewInvitation.class, http.post("/v1/invitations/create", request.json(), QUICK));
+        return http.call(Routes.CREATE_INVITATION, request);
     }
 
     public List<InvitationStatus> invitations() throws IOException {
-        return Message.readList(InvitationStatus.class, http.get("/v1/invitations", QUICK));
+        return http.call(Routes.INVITATIONS);
     }
 
     public InvitationStatus revokeInvitation(RevokeRequest request) throws IOException {
-        return Message.read(
-                InvitationStatus.class, http.post("/v1/invitations/revoke", request.json(), QUICK));
+        return http.call(Routes.REVOKE_INVITATION, request);
     }
 
     /// Older agents respond with 404.
     public FastPathStatus fastPath() throws IOException {
-        return Message.read(FastPathStatus.class, http.get("/v1/fast-path", QUICK));
+        return http.call(Routes.FAST_PATH);
     }
 
     /// Older agents respond with 404.
     public WebSocketStatus webSocket() throws IOException {
-        return Message.read(WebSocketStatus.class, http.get("/v1/websocket", QUICK));
+        return http.call(Routes.WEBSOCKET);
     }
 
     public KeyStatus key() throws IOException {
-        return Message.read(KeyStatus.class, http.get("/v1/key", QUICK));
+        return http.call(Routes.KEY);
     }
 
     /// Starts a rotation, and returns the status of the key that it replaces.
     public KeyStatus rotateKey() throws IOException {
-        return Message.read(
-                KeyStatus.class, http.post("/v1/key/rotate", new byte[0], CHANGE_TIMEOUT));
+        return http.call(Routes.ROTATE_KEY);
     }
 
     public SecretStatus secret() throws IOException {
-        return Message.read(SecretStatus.class, http.get("/v1/secret", QUICK));
+        return http.call(Routes.SECRET);
     }
 
     /// The unreachable members that lack the newest secret. Older agents respond with 404.
     public List<LaggingNode> laggingNodes() throws IOException {
-        return Message.readList(LaggingNode.class, http.get("/v1/secret/lagging", QUICK));
+        return http.call(Routes.LAGGING_NODES);
     }
 
     public SecretStatus rotate() throws IOException {
-        return Message.read(
-                SecretStatus.class, http.post("/v1/secret/rotate", new byte[0], CHANGE_TIMEOUT));
+        return http.call(Routes.ROTATE_SECRET);
     }
 
     public NodeRef evict(NodeRequest request) throws IOException {
-        return Message.read(NodeRef.class, http.post("/v1/evict", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.EVICT, request);
     }
 
     public NodeRef forget(NodeRequest request) throws IOException {
-        return Message.read(NodeRef.class, http.post("/v1/forget", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.FORGET, request);
     }
 
     public Trust trust() throws IOException {
-        return Message.read(Trust.class, http.get("/v1/trust", QUICK));
+        return http.call(Routes.TRUST);
     }
 
     /// Returns the updated trusted subnets.
     public Trust trust(TrustRequest request) throws IOException {
-        return Message.read(Trust.class, http.post("/v1/trust", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.CHANGE_TRUST, request);
     }
 
     public Endpoints endpoints() throws IOException {
-        return Message.read(Endpoints.class, http.get("/v1/endpoints", QUICK));
+        return http.call(Routes.ENDPOINTS);
     }
 
     public Endpoints endpoints(EndpointRequest request) throws IOException {
-        return Message.read(
-                Endpoints.class, http.post("/v1/endpoints", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.SET_ENDPOINTS, request);
     }
 
     /// Returns the membership that this machine had.
     public Membership leave(LeaveRequest request) throws IOException {
-        return Message.read(
-                Membership.class, http.post("/v1/leave", request.json(), LEAVE_TIMEOUT));
+        return http.call(Routes.LEAVE, request);
     }
 
     public Status status() throws IOException {
-        return Message.read(Status.class, http.get("/v1/status", QUICK));
+        return http.call(Routes.STATUS);
     }
 
     public List<ClusterContainer> containers() throws IOException {
-        return Message.readList(ClusterContainer.class, http.get("/v1/containers", QUICK));
+        return http.call(Routes.CONTAINERS);
     }
 
     public List<PeerStatus> peers() throws IOException {
-        return Message.readList(PeerStatus.class, http.get("/v1/peers", QUICK));
+        return http.call(Routes.PEERS);
     }
 
     /// Explains why a target is or is not reachable from a source.
     public Explanation why(WhyRequest request) throws IOException {
-        return Message.read(Explanation.class, http.post("/v1/why", request.json(), QUICK));
+        return http.call(Routes.WHY, request);
     }
 
     /// Asks nodes for their paths. Those that do not answer are omitted.
     public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-        return Message.readList(MatrixRow.class, http.post("/v1/matrix", request.json(), QUICK));
+        return http.call(Routes.MATRIX, request);
     }
 
     public PingReport ping(NodeRequest request) throws IOException {
-        return Message.read(PingReport.class, http.post("/v1/ping", request.json(), QUICK));
+        return http.call(Routes.PING, request);
     }
 
     /// Checks this machine against the network requirements.
     public Explanation doctor() throws IOException {
-        return Message.read(Explanation.class, http.get("/v1/doctor", QUICK));
+        return http.call(Routes.DOCTOR);
     }
 
     public AddressReport addresses() throws IOException {
-        return Message.read(AddressReport.class, http.get("/v1/addresses", QUICK));
+        return http.call(Routes.ADDRESSES);
     }
 
     public Attachment attach(AttachRequest request) throws IOException {
-        return Message.read(
-                Attachment.class, http.post("/v1/attach", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.ATTACH, request);
     }
 
     /// Older agents respond with 404, and attach nothing.
     public Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
-        return Message.read(
-                Attachment.class,
-                http.post("/v1/attach/protected", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.ATTACH_PROTECTED, request);
     }
 
     /// The access rules of all nodes' containers. Older agents respond with 404.
     public List<ContainerRule> rules() throws IOException {
-        return Message.readList(ContainerRule.class, http.get("/v1/rules", CHANGE_TIMEOUT));
+        return http.call(Routes.RULES);
     }
 
     public Detachment detach(DetachRequest request) throws IOException {
-        return Message.read(
-                Detachment.class, http.post("/v1/detach", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.DETACH, request);
     }
 
     public DockerNetwork docker(boolean enabled) throws IOException {
-        String path = enabled ? "/v1/docker/enable" : "/v1/docker/disable";
-        return Message.read(DockerNetwork.class, http.post(path, new byte[0], CHANGE_TIMEOUT));
+        return http.call(enabled ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER);
     }
 
     public NetworkReport networks() throws IOException {
-        return Message.read(NetworkReport.class, http.get("/v1/networks", QUICK));
+        return http.call(Routes.NETWORKS);
     }
 
     public NetworkReport createNetwork(NetworkRequest request) throws IOException {
-        return Message.read(
-                NetworkReport.class,
-                http.post("/v1/networks/create", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.CREATE_NETWORK, request);
     }
 
     public NetworkReport removeNetwork(NetworkRequest request) throws IOException {
-        return Message.read(
-                NetworkReport.class,
-                http.post("/v1/networks/remove", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.REMOVE_NETWORK, request);
     }
 
     /// The devices whose gateway is this node. Older agents respond with 404.
     public List<DeviceStatus> devices() throws IOException {
-        return Message.readList(DeviceStatus.class, http.get("/v1/devices", QUICK));
+        return http.call(Routes.DEVICES);
     }
 
     public NewDevice addDevice(DeviceRequest request) throws IOException {
-        return Message.read(
-                NewDevice.class, http.post("/v1/devices/add", request.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.ADD_DEVICE, request);
     }
 
     public DeviceStatus removeDevice(DeviceRef device) throws IOException {
-        return Message.read(
-                DeviceStatus.class, http.post("/v1/devices/remove", device.json(), CHANGE_TIMEOUT));
+        return http.call(Routes.REMOVE_DEVICE, device);
     }
 
     public CniSetup cni(boolean enabled) throws IOException {
-        String path = enabled ? "/v1/cni/enable" : "/v1/cni/disable";
-        return Message.read(CniSetup.class, http.post(path, new byte[0], CHANGE_TIMEOUT));
+        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI);
     }
 }

@@ -67,26 +67,26 @@ final class ArchitectureTest {
             agent.host may use kernel process fastpath firewall container tunnel dns
             agent.member may use problem store host
             agent.port may use config problem kernel dns host
-            agent.invitation may use api problem store host member
-            agent.map may use kernel container device member
-            agent.device.gateway may use problem kernel tunnel device host port map
-            agent.fastpath.steering may use config problem kernel fastpath firewall container host map
-            agent.feature may use config kernel store firewall host member map
-            agent.names may use config problem kernel container device dns host member map
+            agent.map may use problem kernel container device member
+            agent.feature may use api config kernel store metrics firewall host member map
             agent.peer may use problem kernel firewall tunnel host map
-            agent.access may use problem store firewall container host map names
+            agent.fastpath.steering may use config problem kernel fastpath firewall container host map feature
+            agent.invitation may use api problem store host member feature
+            agent.names may use config problem kernel metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host map peer
-            agent.key may use problem store tunnel host member peer
-            agent.websocket may use config problem kernel store host member peer
-            agent.reconcile may use config problem kernel store firewall container tunnel device host member map device.gateway fastpath.steering feature names peer access key
-            agent.diagnostics.status may use problem kernel firewall container host member map peer diagnostics.remote websocket
-            agent.attach may use problem kernel container host map access reconcile
-            agent.diagnostics.metrics may use kernel metrics firewall container device host member map names diagnostics.status
-            agent.diagnostics.why may use problem kernel container device host member map device.gateway names peer access diagnostics.remote diagnostics.status
-            agent.cni may use api problem kernel store container tunnel names reconcile attach
-            agent.docker may use api problem kernel store firewall container host member reconcile attach
-            agent.diagnostics.doctor may use problem kernel firewall device host member map device.gateway names diagnostics.remote websocket diagnostics.status diagnostics.why
-            agent.diagnostics may use problem firewall host member map device.gateway names peer access diagnostics.remote diagnostics.status diagnostics.why diagnostics.doctor""";
+            agent.key may use problem store metrics tunnel host member feature peer
+            agent.websocket may use config problem kernel store host member feature peer
+            agent.access may use problem store metrics firewall container host map feature names
+            agent.device.gateway may use config problem kernel metrics firewall container tunnel device host port map feature peer names
+            agent.diagnostics.status may use problem kernel firewall container host member map feature peer diagnostics.remote websocket
+            agent.reconcile may use config problem kernel store firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
+            agent.diagnostics.metrics may use kernel metrics firewall container device host member map feature names diagnostics.status
+            agent.diagnostics.why may use problem kernel container device host member map peer names diagnostics.remote access device.gateway diagnostics.status
+            agent.attach may use problem kernel container host map feature access reconcile
+            agent.diagnostics.doctor may use problem kernel firewall device host member map names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
+            agent.cni may use api problem kernel store container tunnel feature names reconcile attach
+            agent.docker may use api problem kernel store firewall container host member feature reconcile attach
+            agent.diagnostics may use problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");
@@ -204,7 +204,14 @@ final class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("warren.(**)").should().beFreeOfCycles().check(WARREN);
+        slices().matching("warren.(**)")
+                .should()
+                .beFreeOfCycles()
+                // This facade is exported, so it cannot move next to the routes that it calls.
+                .ignoreDependency(
+                        simpleNameEndingWith("ControlClient"),
+                        resideInAPackage("warren.control.api"))
+                .check(WARREN);
     }
 
     @Test

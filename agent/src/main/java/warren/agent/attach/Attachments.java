@@ -14,12 +14,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.container.AccessRule;
+import warren.agent.container.AddressPool;
 import warren.agent.container.AddressUse;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
 import warren.agent.container.Lease;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
@@ -36,9 +39,12 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.Detachment;
 import warren.control.Finding;
 import warren.control.Problem;
+import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -49,7 +55,7 @@ import warren.net.IpPrefix;
 /// address, [#handOver] a link, [#detach] the link, [#release] the address. Each step is
 /// idempotent. The engine chooses a key that no user can: see [Container#isName]. The address is
 /// held until it is released, even across agent restarts.
-public final class Attachments {
+public final class Attachments implements AddressPool, Feature {
     /// Limits the total wait for an address. A new claim takes one gossip round, a few seconds.
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(15);
 
@@ -81,6 +87,23 @@ public final class Attachments {
         this.containers = step.containers();
         this.reconciler = reconciler;
         this.access = access;
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.ATTACH, request -> attach(request, null));
+        registry.addRoute(Routes.ATTACH_PROTECTED, this::attachProtected);
+        registry.addRoute(Routes.DETACH, request -> new Detachment(detach(request.name())));
+    }
+
+    private Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
+        AccessRule rule;
+        try {
+            rule = AccessRule.parse(request.allow());
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of(String.valueOf(e.getMessage()), null);
+        }
+        return attach(request.container(), rule);
     }
 
     /// Attaches a container. Blocks if a new claim must spread first.
@@ -253,10 +276,7 @@ public final class Attachments {
                 });
     }
 
-    /// Reserves an address for an engine, which holds it until [#release]. Blocks if a new claim
-    /// must spread first.
-    ///
-    /// @param wanted see [Containers#hold]
+    @Override
     public IpAddress reserve(String key, @Nullable IpPrefix wanted) throws IOException {
         if (wanted != null && wanted.isSingle()) {
             requireUnusedElsewhere(wanted.address());
@@ -279,6 +299,10 @@ public final class Attachments {
     /// The address of each key, including names that users chose.
     public SortedMap<String, IpAddress> reserved() {
         return map.get().local().addresses().containers();
+    }
+
+    public List<Container> all() {
+        return map.get().local().containers();
     }
 
     /// The keys that have a link. Before the first pass, those that had one in the last boot.
@@ -314,7 +338,7 @@ public final class Attachments {
         }
     }
 
-    /// Releases the key's link and address.
+    @Override
     public void release(String key) throws IOException {
         reconciler.runEvenIfLate(
                 () -> {

@@ -9,15 +9,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.attach.Attachments;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.Launcher;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.CniSetup;
 import warren.control.Finding;
+import warren.control.api.Routes;
 
 /// Enables and disables the CNI plugin on this host, and checks its installation. Thread-safe.
-public final class CniEngine {
+public final class CniEngine implements Feature {
     private static final Logger LOG = System.getLogger(CniEngine.class.getName());
 
     private final NodeFiles files;
@@ -28,6 +32,13 @@ public final class CniEngine {
         this.files = files;
         this.network = new CniNetwork(cluster, attachments);
         updateLinks();
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.ENABLE_CNI, _ -> enable());
+        registry.addRoute(Routes.DISABLE_CNI, _ -> disable());
+        registry.addFindings(Check.CONTAINERS, this::problems);
     }
 
     /// Earlier releases did not link the plugins that `/opt/cni/bin` hides.

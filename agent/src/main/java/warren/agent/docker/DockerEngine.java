@@ -22,6 +22,9 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.attach.Attachments;
 import warren.agent.container.Container;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.member.NetworkReplica;
@@ -30,10 +33,11 @@ import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
 import warren.control.Finding;
+import warren.control.api.Routes;
 
 /// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
 /// driver. Public methods are called from any thread.
-public final class DockerEngine implements AutoCloseable {
+public final class DockerEngine implements AutoCloseable, Feature {
     private static final Logger LOG = System.getLogger(DockerEngine.class.getName());
 
     /// The name of the default network and of the driver, which Docker finds by its socket's name.
@@ -81,6 +85,15 @@ public final class DockerEngine implements AutoCloseable {
         this.networks = new DockerNetworks(docker, cluster, replica);
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
         this.plugin = new DockerPlugin(attachments, cluster, leases, background);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.ENABLE_DOCKER, _ -> enable());
+        registry.addRoute(Routes.DISABLE_DOCKER, _ -> disable());
+        registry.addFindings(Check.CONTAINERS, () -> markerProblems(attachments.all()));
+        registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addFindings(Check.CONTAINERS, () -> ignoredRules(attachments.all()));
     }
 
     /// Starts the driver if Docker is enabled.

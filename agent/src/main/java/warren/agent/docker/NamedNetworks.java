@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.api.NetworkApi;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NetworkReplica;
@@ -24,11 +27,12 @@ import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Implements `warren network`. Thread-safe. Changes are serialized, so that two requests do not
 /// pick the same subnet.
-public final class NamedNetworks implements NetworkApi {
+public final class NamedNetworks implements Feature {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -39,27 +43,29 @@ public final class NamedNetworks implements NetworkApi {
     private final DockerEngine docker;
     private final Supplier<List<IpAddress>> attached;
 
-    public NamedNetworks(
-            Host host,
-            OverlayNetwork overlay,
-            GossipLoop gossip,
-            DockerEngine docker,
-            Supplier<List<IpAddress>> attached) {
-        this.host = host;
-        this.overlay = overlay;
-        this.gossip = gossip;
+    public NamedNetworks(NodeCore core, DockerEngine docker) {
+        this.host = core.host();
+        this.overlay = core.cluster().network();
+        this.gossip = core.gossip();
         this.replica = gossip.networks();
         this.docker = docker;
-        this.attached = attached;
+        this.attached = () -> core.map().get().local().attachedAddresses();
     }
 
     @Override
-    public NetworkReport list() {
+    public void register(Registry registry) {
+        registry.addRoute(Routes.NETWORKS, _ -> list());
+        registry.addRoute(Routes.CREATE_NETWORK, this::create);
+        registry.addRoute(Routes.REMOVE_NETWORK, this::remove);
+        registry.addFindings(Check.CONTAINERS, this::problems);
+    }
+
+    private NetworkReport list() {
         return report(replica.table().definitions().stream().map(this::describe).toList());
     }
 
-    @Override
-    public synchronized NetworkReport create(NetworkRequest request) throws IOException {
+    /// Idempotent. If Docker is enabled on this node, it has the network when this returns.
+    private synchronized NetworkReport create(NetworkRequest request) throws IOException {
         String name = validName(request);
         SubnetUsage usage = usage();
         int requested = usage.requested(request);
@@ -96,8 +102,7 @@ public final class NamedNetworks implements NetworkApi {
         }
     }
 
-    @Override
-    public synchronized NetworkReport remove(NetworkRequest request) throws IOException {
+    private synchronized NetworkReport remove(NetworkRequest request) throws IOException {
         String name = validName(request);
         SubnetUsage usage = usage();
         Definition network = find(name);
@@ -113,8 +118,7 @@ public final class NamedNetworks implements NetworkApi {
         return report(List.of(describe(network, docker.networkProblems().get(name))));
     }
 
-    /// For `status`.
-    public List<Finding> problems() {
+    private List<Finding> problems() {
         return Stream.concat(
                         replica.table().definitions().stream()
                                 .map(this::conflict)

@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.api.InvitationApi;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
@@ -32,9 +33,10 @@ import warren.control.InviteRequest;
 import warren.control.NewInvitation;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
+import warren.control.api.Routes;
 
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
-public final class Invitations implements InvitationApi, InvitationIssuer {
+public final class Invitations implements InvitationIssuer, Feature {
     private static final Logger LOG = System.getLogger(Invitations.class.getName());
 
     /// Time servers may step the clock back by this much without suspending invitations.
@@ -65,7 +67,13 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
     }
 
     @Override
-    public synchronized NewInvitation create(InviteRequest request) throws IOException {
+    public void register(Registry registry) {
+        registry.addRoute(Routes.INVITATIONS, _ -> list());
+        registry.addRoute(Routes.CREATE_INVITATION, this::create);
+        registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
+    }
+
+    private synchronized NewInvitation create(InviteRequest request) throws IOException {
         long ttl =
                 Objects.requireNonNullElse(
                         request.ttlSeconds(), InviteRequest.DEFAULT_TTL.toSeconds());
@@ -111,14 +119,12 @@ public final class Invitations implements InvitationApi, InvitationIssuer {
         return Stream.concat(addresses.stream(), localSeeds.get().stream()).distinct().toList();
     }
 
-    @Override
-    public synchronized List<InvitationStatus> list() {
+    private synchronized List<InvitationStatus> list() {
         poll();
         return table.entries().stream().map(IssuedInvitation::status).toList();
     }
 
-    @Override
-    public synchronized InvitationStatus revoke(RevokeRequest request) throws IOException {
+    private synchronized InvitationStatus revoke(RevokeRequest request) throws IOException {
         String hint = "run `warren invite list` on the node that issued it";
         IssuedInvitation entry;
         try {

@@ -15,7 +15,6 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,24 +26,33 @@ import warren.control.Finding;
 
 /// The samples of one scrape. Not thread-safe.
 public final class Scrape implements MetricsRoute.Body {
-    private final Map<Metric, Map<Labels, Double>> samples = new EnumMap<>(Metric.class);
+    private static final Metric BUILD_INFO =
+            Metric.of("warren_build_info", "The agent's release", "version");
+    private static final Metric JOINED =
+            Metric.of("warren_joined", "1 if this host runs as a cluster member, otherwise 0");
+    private static final Metric PROBLEMS = Metric.of("warren_problems", "Current problems", "code");
 
-    private final Map<Metric, Supplier<Map<Labels, Double>>> deferred = new EnumMap<>(Metric.class);
+    private final Map<Metric, Map<Labels, Double>> samples = new LinkedHashMap<>();
+
+    private final Map<Metric, Supplier<Map<Labels, Double>>> deferred = new LinkedHashMap<>();
 
     /// Starts with the samples that every agent has.
     public Scrape(boolean joined, List<Finding> problems) {
-        info(Metric.WARREN_BUILD_INFO, NodeRecord.currentVersion());
-        add(Metric.WARREN_JOINED, joined ? 1 : 0);
+        info(BUILD_INFO, NodeRecord.currentVersion());
+        add(JOINED, joined ? 1 : 0);
         for (ProblemCode code : ProblemCode.values()) {
-            add(Metric.WARREN_PROBLEMS, 0, code.label());
+            add(PROBLEMS, 0, code.label());
         }
-        problems.forEach(problem -> add(Metric.WARREN_PROBLEMS, 1, problem.code()));
+        problems.forEach(problem -> add(PROBLEMS, 1, problem.code()));
     }
 
     /// Values with equal labels are summed.
     public void add(Metric metric, Number value, String... labels) {
         samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>())
-                .merge(Labels.of(metric.labels, List.of(labels)), value.doubleValue(), Double::sum);
+                .merge(
+                        Labels.of(metric.labels(), List.of(labels)),
+                        value.doubleValue(),
+                        Double::sum);
     }
 
     /// Adds one sample per entry to a metric that has one label.
@@ -74,8 +82,8 @@ public final class Scrape implements MetricsRoute.Body {
     }
 
     private static MetricSnapshot snapshot(Metric metric, Map<Labels, Double> values) {
-        String name = metric.exposedName();
-        var metadata = new MetricMetadata(name.replaceFirst("_(total|info)$", ""), metric.help);
+        String name = metric.name();
+        var metadata = new MetricMetadata(name.replaceFirst("_(total|info)$", ""), metric.help());
         if (name.endsWith("_info")) {
             return new InfoSnapshot(
                     metadata, values.keySet().stream().map(InfoDataPointSnapshot::new).toList());

@@ -15,11 +15,15 @@ import warren.agent.config.Ipv6Answers;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsListeners;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
+import warren.agent.metrics.Metric;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ContainerNetwork;
@@ -27,11 +31,18 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ClusterContainer;
 import warren.control.Finding;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Service discovery: publishes the names of this node's containers and resolves names for them.
 /// [#serve] runs on the reconcile loop; the other methods are thread-safe.
-public final class Names implements AutoCloseable {
+public final class Names implements AutoCloseable, Feature {
+    private static final Metric DNS_QUERIES_TOTAL =
+            Metric.of(
+                    "warren_dns_queries_total",
+                    "DNS queries: noerror, nxdomain or failed",
+                    "result");
+
     /// The domain of all containers and nodes. `internal` is reserved for private use.
     public static final String DOMAIN = "warren.internal";
 
@@ -69,6 +80,13 @@ public final class Names implements AutoCloseable {
         Zone zone = new Zone(map.get().cluster(), ipv6, new Random());
         this.queries = new QueryCounter(new Resolver(zone, directory, Resolver.MAX_DELAY));
         this.listeners = host.openDns(queries);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.CONTAINERS, _ -> containers());
+        registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries()));
     }
 
     /// The number of DNS queries by result.

@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Instance;
@@ -17,7 +20,7 @@ import warren.control.Finding;
 ///
 /// WireGuard refuses a handshake whose timestamp is not above the last one under the same key. So
 /// the node generates a new key, which its peers learn from its record. Thread-safe.
-final class ClockWatch {
+final class ClockWatch implements Feature {
     private static final Logger LOG = System.getLogger(ClockWatch.class.getName());
 
     /// Clocks often go back by seconds, when set by hand or by time servers. Handshakes still
@@ -32,6 +35,11 @@ final class ClockWatch {
     ClockWatch(Host host, Runnable rotateKey) {
         this.host = host;
         this.rotateKey = rotateKey;
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addFinding(Check.CLOCK, this::problem);
     }
 
     /// Reports an earlier start of this node. Its instance ID holds the time that this machine's

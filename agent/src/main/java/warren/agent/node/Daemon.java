@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.AgentApi;
 import warren.agent.api.CniResponse;
-import warren.agent.api.NodeApi;
+import warren.agent.api.RouteTable;
 import warren.agent.cni.CniPlugin;
 import warren.agent.config.AgentConfig;
-import warren.agent.diagnostics.status.HostChecks;
+import warren.agent.feature.Check;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.Kernel;
@@ -40,6 +40,8 @@ import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
+import warren.control.api.Route;
+import warren.control.api.Routes;
 
 /// The daemon behind the API. It is idle until told to init or join, and then runs the node, also
 /// after a restart. If the node on disk cannot run, it reports why and keeps trying. Methods may be
@@ -82,6 +84,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
     private volatile @Nullable Finding joinFailure;
 
+    /// The routes that work whether or not this host belongs to a cluster.
+    private final RouteTable routes = new RouteTable();
+
     private final Loop stateLoop;
 
     /// Owned by the loop `stateLoop`.
@@ -95,6 +100,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.resources = new HostResources(host, config, files);
         this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
         this.stateLoop = host.loop("state", this::checkState);
+        routes.add(Routes.INIT, this::init);
+        routes.add(Routes.JOIN, this::join);
+        routes.add(Routes.LEAVE, this::leave);
+        routes.add(Routes.STATUS, _ -> status());
+        routes.add(Routes.DOCTOR, _ -> doctor());
     }
 
     /// Resumes the node if this machine was one, and starts the check of the state directory.
@@ -121,9 +131,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             if (stateProblem == null) {
                 node.publishStartRecord();
             }
-            node.components().invitations.poll();
-            node.components().joinServer.open(config.joinPort());
-            node.components().pendingDialer.poll();
+            node.components().joins.poll();
         }
         metricsListener.open();
         nextCheckNanos = host.nanoTime() + CHECK_PERIOD.toNanos();
@@ -131,8 +139,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     private void adopt(JoinedNode node) {
-        node.components().health.addSingle(HostChecks.Check.STATE, () -> stateProblem);
-        node.components().health.addSingle(HostChecks.Check.AGENT, metricsListener::problem);
+        node.components().registry.addFinding(Check.STATE, () -> stateProblem);
+        node.components().registry.addFinding(Check.AGENT, metricsListener::problem);
         joined = node;
     }
 
@@ -211,13 +219,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 saved.cluster().id());
     }
 
-    @Override
-    public Membership init(InitRequest request) throws IOException {
+    Membership init(InitRequest request) throws IOException {
         return createNode(maker -> maker.first(request));
     }
 
-    @Override
-    public Membership join(JoinRequest request) throws IOException {
+    Membership join(JoinRequest request) throws IOException {
         JoinedNode present = joined;
         if (present != null && present.components().repeatedJoin.run(request)) {
             return present.membership().withAlreadyMember();
@@ -316,8 +322,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     @Override
-    public NodeApi node() throws RefusedException {
-        return running().components().api;
+    public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
+        return (routes.has(route) ? routes : running().components().registry.routes())
+                .call(route, request);
     }
 
     /// @throws RefusedException if this machine is not a node, or its node cannot run
@@ -343,8 +350,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Deletes the membership on disk before it cleans up the kernel. If the agent stops in
     /// between, it starts without a node, and what is left in the kernel disappears with the
     /// tunnel.
-    @Override
-    public Membership leave(LeaveRequest request) throws IOException {
+    Membership leave(LeaveRequest request) throws IOException {
         if (!requestLock.tryLock()) {
             throw Refusal.of("an init, join or leave is in progress", "wait for it");
         }
@@ -372,8 +378,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
     }
 
-    @Override
-    public Status status() {
+    Status status() {
         Finding reason = startProblem;
         JoinedNode node = joined;
         if (node != null) {
@@ -392,16 +397,13 @@ public final class Daemon implements AgentApi, AutoCloseable {
     @Override
     public Scrape metrics() throws IOException {
         JoinedNode node = joined;
-        return node != null
-                ? node.components().metrics.scrape()
-                : new Scrape(false, status().findings());
+        return node != null ? node.metrics() : new Scrape(false, status().findings());
     }
 
-    @Override
-    public Explanation doctor() throws IOException {
+    Explanation doctor() throws IOException {
         JoinedNode node = joined;
         return node != null
-                ? node.components().api.doctor()
+                ? node.components().diagnostics.doctor()
                 : new Preflight(host, config, resources).run(status().findings());
     }
 

@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Attacher;
 import warren.agent.container.Container;
+import warren.agent.feature.NodeCore;
+import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.member.JoinDialer;
+import warren.agent.metrics.Scrape;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
@@ -36,12 +39,14 @@ final class JoinedNode implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeComponents components;
+    private final NodeCore core;
 
     private @Nullable Closeable events;
     private final long instance;
 
     private JoinedNode(NodeComponents components, long instance) {
         this.components = components;
+        this.core = components.core;
         this.instance = instance;
     }
 
@@ -51,7 +56,14 @@ final class JoinedNode implements AutoCloseable {
 
     Status status() {
         var health = components.diagnostics.health().assess();
-        return components.report.status(health, components.keyRotation.status());
+        return components.report.status(health, components.dataPlane.keyRotation.status());
+    }
+
+    Scrape metrics() throws IOException {
+        var scrape =
+                new Scrape(true, components.diagnostics.health().assessWithoutWaiting().findings());
+        components.registry.collectMetrics(scrape);
+        return scrape;
     }
 
     /// Starts a node whose files are saved.
@@ -64,16 +76,16 @@ final class JoinedNode implements AutoCloseable {
     }
 
     private void startComponents() throws IOException {
-        if (components.node.own().content().instance() != instance) {
+        if (core.saved().own().content().instance() != instance) {
             components.gossip.names().deferUntilNewRecord();
         }
         try {
-            events = components.host.watch(components::kernelChanged);
+            events = core.host().watch(components::kernelChanged);
             components.gossip.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
-            components.joinServer.open(components.config.joinPort());
-            components.webSockets.start();
-            components.paths.start();
+            components.joins.server.open(core.config().joinPort());
+            components.dataPlane.webSockets.start();
+            components.dataPlane.paths.start();
             components.secretRotator.start();
         } catch (IOException e) {
             try {
@@ -84,7 +96,7 @@ final class JoinedNode implements AutoCloseable {
             throw e;
         }
         components.reconciler.start();
-        components.socket.start();
+        core.socket().start();
         try {
             components.docker.start();
         } catch (IOException e) { // the node runs without it
@@ -113,16 +125,16 @@ final class JoinedNode implements AutoCloseable {
     /// the reverse order of this list, each even if another fails.
     @Override
     public void close() throws IOException {
-        try (components.kernel;
+        try (Kernel _ = core.kernel();
                 components.attacher;
-                Closeable _ = components.paths::stop;
+                Closeable _ = components.dataPlane.paths::stop;
                 Closeable _ = components.gossip::stop;
                 Closeable _ = components.secretRotator::stop;
-                components.names;
+                components.dataPlane.names;
                 Closeable _ = components.reconciler::stop;
                 Closeable _ = events;
-                components.joinServer;
-                components.socket;
+                components.joins.server;
+                AgentSocket _ = core.socket();
                 components.docker) {
             LOG.log(Level.DEBUG, "stopping the node");
         }
@@ -131,7 +143,7 @@ final class JoinedNode implements AutoCloseable {
     /// Publishes the record of this start, unless that has been done.
     void publishStartRecord() {
         if (components.gossip.view().own().content().instance() != instance) {
-            int port = components.config.joinPort();
+            int port = core.config().joinPort();
             components.gossip.publish(
                     it ->
                             it.restarted(instance, it.wireguardKey(), port)
@@ -165,43 +177,43 @@ final class JoinedNode implements AutoCloseable {
     ///
     /// @return false if there are peers to tell and none was in contact
     boolean leave(boolean force) throws IOException {
-        List<Container> attached = components.containers();
+        List<Container> attached = components.dataPlane.attachments.all();
         if (!attached.isEmpty() && !force) {
             throw Refusal.of(
                     attached.size() + " container(s) still use this node",
                     "stop them, or run `warren detach NAME` for those attached"
                             + " manually, or leave with --force");
         }
-        int devices = components.map.get().local().devices().size();
+        int devices = core.map().get().local().devices().size();
         if (devices > 0 && !force) {
             throw Refusal.of(
                     "this node is the gateway of " + devices + " device(s)",
                     "remove them with `warren device remove NAME`, or leave with --force");
         }
-        Finding unsavable = attached.isEmpty() ? null : components.files.directory().repair();
+        Finding unsavable = attached.isEmpty() ? null : core.files().directory().repair();
         if (unsavable != null) { // or it would fail with only some of them detached
             throw Refusal.of(unsavable.line(), null);
         }
         components.docker.leave(force);
         components.cni.leave();
-        components.attachments.detachAll(attached.stream().map(Container::name).toList());
+        components.dataPlane.attachments.detachAll(attached.stream().map(Container::name).toList());
         components.secretRotator.stop();
         boolean reached = !hasPeers() || awaitContact();
         components.gossip.leave();
-        components.host.await(() -> false, LEAVE_NANOS, LEAVE_NANOS);
-        components.paths.stopRelay();
+        core.host().await(() -> false, LEAVE_NANOS, LEAVE_NANOS);
+        components.dataPlane.paths.stopRelay();
         return reached;
     }
 
     private boolean hasPeers() {
-        return components.rejoiner.exclusionReason() == null
+        return core.rejoiner().exclusionReason() == null
                 && !components.gossip.view().listed().isEmpty();
     }
 
     /// Peers do not acknowledge a leave, so contact is checked just before it.
     private boolean awaitContact() {
-        long start = components.host.nanoTime();
-        return components.host.await(
-                () -> components.gossip.hasHeardSince(start), POLL_NANOS, CONTACT_NANOS);
+        long start = core.host().nanoTime();
+        return core.host()
+                .await(() -> components.gossip.hasHeardSince(start), POLL_NANOS, CONTACT_NANOS);
     }
 }

@@ -15,6 +15,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.RangeCheck;
 import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeyRotation;
+import warren.agent.map.EndpointInput;
 import warren.agent.map.LocalEndpoints;
 import warren.agent.member.JoinDialer;
 import warren.agent.problem.Refusal;
@@ -280,7 +281,7 @@ final class NodeMaker {
     }
 
     private List<HostPort> endpoints(List<String> texts) throws RefusedException {
-        return NodeEndpoints.parse(texts, config.tunnelPort());
+        return EndpointInput.parse(texts, config.tunnelPort());
     }
 
     private NodeContent content(NodeSettings settings, Keys keys, ClusterId cluster, int secretTag)

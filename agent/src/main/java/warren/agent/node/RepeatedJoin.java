@@ -8,15 +8,16 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.feature.NodeCore;
 import warren.agent.invitation.Redeemer;
-import warren.agent.member.GossipLoop;
+import warren.agent.map.EndpointInput;
 import warren.agent.member.JoinAddress;
 import warren.agent.member.JoinDialer;
 import warren.agent.member.Rejoiner;
 import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.store.NodeSettings;
-import warren.agent.store.SettingsFile;
+import warren.agent.websocket.EntryDialing;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterId;
@@ -28,19 +29,10 @@ import warren.control.JoinRequest;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.net.WebSocketUrl;
-import warren.websocket.ProxySettings;
 
 /// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
 /// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
-record RepeatedJoin(
-        ClusterId cluster,
-        GossipLoop gossip,
-        Rejoiner rejoiner,
-        Reconciler reconciler,
-        SettingsFile settings,
-        int tunnelPort,
-        ProxySettings proxies,
-        BooleanSupplier overlapAllowed) {
+record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overlapAllowed) {
     /// @param issuer null for a token
     private record Target(
             ClusterId cluster,
@@ -52,12 +44,16 @@ record RepeatedJoin(
     /// peer.
     boolean run(JoinRequest request) throws IOException {
         Target target = target(request.token());
-        if (!target.cluster().equals(cluster)) {
+        if (!target.cluster().equals(core.cluster().id())) {
             return false;
         }
         JoinSeeds seeds =
-                JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
-                        .without(Rejoiner.addresses(gossip.view().own()));
+                JoinSeeds.of(
+                                request.via(),
+                                target.seeds(),
+                                target.entryPoint(),
+                                EntryDialing.proxies(core.config()))
+                        .without(Rejoiner.addresses(core.gossip().view().own()));
         NodeId issuer = target.issuer();
         if (issuer == null) {
             return withToken(request, seeds);
@@ -70,11 +66,11 @@ record RepeatedJoin(
             throws IOException {
         requireSameSettings(request);
         boolean connected =
-                issuer.equals(gossip.view().own().id()) || alivePeers().contains(issuer);
+                issuer.equals(core.gossip().view().own().id()) || alivePeers().contains(issuer);
         if (!seeds.addresses().isEmpty() && (request.via() != null || !connected)) {
             reconnect(seeds, issuer);
         }
-        rejoiner.requireMember();
+        core.rejoiner().requireMember();
     }
 
     /// A token names no node, so any missing peer is a reason to try its addresses.
@@ -85,12 +81,12 @@ record RepeatedJoin(
         requireSameSettings(request);
         Set<NodeId> connected = alivePeers();
         NodeId responder = reconnect(seeds, null);
-        rejoiner.requireMember();
+        core.rejoiner().requireMember();
         return request.via() != null || !connected.contains(responder);
     }
 
     private Set<NodeId> alivePeers() {
-        return gossip.view().alive().stream().map(Member::id).collect(Collectors.toSet());
+        return core.gossip().view().alive().stream().map(Member::id).collect(Collectors.toSet());
     }
 
     private static Target target(String text) throws RefusedException {
@@ -108,18 +104,20 @@ record RepeatedJoin(
     }
 
     private boolean isAnyPeerMissing() {
-        return gossip.view().listed().stream().anyMatch(it -> it.state() != MemberState.ALIVE);
+        return core.gossip().view().listed().stream()
+                .anyMatch(it -> it.state() != MemberState.ALIVE);
     }
 
     /// These options take effect only on a new node, so they must match what this one has.
     private void requireSameSettings(JoinRequest request) throws RefusedException {
-        NodeSettings saved = settings.current();
+        NodeSettings saved = core.settings().current();
         if (request.name() != null && !request.name().equals(saved.name())) {
             throw refused(
                     "as " + saved.name() + ", and a node cannot be renamed",
                     "omit --name; another name requires `warren leave` and a new join");
         }
-        List<HostPort> endpoints = NodeEndpoints.parse(request.endpoints(), tunnelPort);
+        List<HostPort> endpoints =
+                EndpointInput.parse(request.endpoints(), core.config().tunnelPort());
         if (!endpoints.isEmpty() && !Set.copyOf(endpoints).equals(Set.copyOf(saved.endpoints()))) {
             throw refused(
                     "with other endpoints",
@@ -141,9 +139,9 @@ record RepeatedJoin(
             throws IOException {
         JoinDialer.Welcome welcome;
         try {
-            welcome = rejoiner.joinAt(seeds.addresses(), issuer);
+            welcome = core.rejoiner().joinAt(seeds.addresses(), issuer);
         } catch (JoinDialer.NotJoinedException e) {
-            rejoiner.requireMember();
+            core.rejoiner().requireMember();
             if (issuer != null && isKnown(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
@@ -155,11 +153,12 @@ record RepeatedJoin(
     }
 
     private boolean isKnown(JoinSeeds seeds) {
-        List<JoinAddress> known = new ArrayList<>(JoinAddress.tcp(settings.current().seeds()));
-        for (Member member : gossip.view().listed()) {
+        List<JoinAddress> known =
+                new ArrayList<>(JoinAddress.tcp(core.settings().current().seeds()));
+        for (Member member : core.gossip().view().listed()) {
             WebSocketUrl url = member.record().entryPoint();
             if (url != null) {
-                known.add(new JoinAddress.WebSocket(url, proxies));
+                known.add(new JoinAddress.WebSocket(url, EntryDialing.proxies(core.config())));
             }
         }
         return known.containsAll(seeds.addresses());
@@ -179,10 +178,11 @@ record RepeatedJoin(
 
     /// An address given with `--via` may be in no record, so recovery needs it after a restart.
     private void saveSeeds(List<HostPort> seeds) throws IOException {
-        NodeSettings old = settings.current();
+        NodeSettings old = core.settings().current();
         List<HostPort> merged = JoinSeeds.merge(seeds, old.seeds());
         if (!merged.equals(old.seeds())) {
-            settings.save(new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
+            core.settings()
+                    .save(new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
         }
     }
 }

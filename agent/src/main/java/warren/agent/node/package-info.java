@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The node itself: how a machine becomes a node, the components that run while it is one, and the
-/// handler of its API requests.
+/// The node itself: how a machine becomes a node, and how its features are created, started and
+/// stopped.
 @NullMarked
 package warren.agent.node;
 

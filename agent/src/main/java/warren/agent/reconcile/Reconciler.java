@@ -14,6 +14,7 @@ import warren.agent.access.GrantMessage;
 import warren.agent.container.Container;
 import warren.agent.device.gateway.GatewayStep;
 import warren.agent.feature.NodeCore;
+import warren.agent.feature.ReconcileLoop;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -33,7 +34,7 @@ import warren.net.IpAddress;
 /// A full pass compares everything. It runs after kernel events and twice a minute, so nothing
 /// depends on an event. A partial pass updates only the tunnel, the ruleset or one container,
 /// and turns into a full one if it fails or if other routes or rules must change.
-public final class Reconciler {
+public final class Reconciler implements ReconcileLoop {
     private static final Logger LOG = System.getLogger(Reconciler.class.getName());
 
     /// A pass may have to start the tunnel's process.
@@ -87,7 +88,7 @@ public final class Reconciler {
         pass.close();
     }
 
-    /// Requests a pass after a change of the members, paths or containers. Called from any thread.
+    @Override
     public void wake() {
         loop.offer(
                 () -> {
@@ -133,12 +134,12 @@ public final class Reconciler {
         loop.dueBy(schedule.dueNanos(host.nanoTime()));
     }
 
-    /// The problems of the last pass, or that the tunnel is still starting.
+    @Override
     public List<Finding> problems() {
         return status.problems();
     }
 
-    /// Runs a full pass now and waits for it.
+    @Override
     public void passNow() throws IOException {
         runEvenIfLate(this::fullPass);
     }
@@ -150,32 +151,14 @@ public final class Reconciler {
         run(() -> pass.trust(change));
     }
 
-    /// Removes a device and runs a full pass, even if the caller stops waiting.
-    public <T> T removeDevice(Loop.Work<T> removal) throws IOException {
-        return callEvenIfLate(
-                () -> {
-                    T result = removal.run();
-                    fullPass();
-                    return result;
-                });
-    }
-
-    /// Runs work on the loop and waits for its result.
+    @Override
     public <T> T call(Loop.Work<T> work) throws IOException {
         return loop.call(work, TIMEOUT);
     }
 
-    public void run(Loop.Task work) throws IOException {
-        loop.run(work, TIMEOUT);
-    }
-
-    /// See [Loop#callEvenIfLate].
-    private <T> T callEvenIfLate(Loop.Work<T> work) throws IOException {
+    @Override
+    public <T> T callEvenIfLate(Loop.Work<T> work) throws IOException {
         return loop.callEvenIfLate(work, TIMEOUT);
-    }
-
-    public void runEvenIfLate(Loop.Task work) throws IOException {
-        boolean _ = callEvenIfLate(work.asWork());
     }
 
     /// Reads the tunnel's counters now, so that [PathLoop#contact] is current.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Containers;
+import warren.agent.feature.NodeCore;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalEndpoints;
@@ -35,19 +36,13 @@ public final class RecordPublisher {
     private volatile boolean reachable = true;
     private volatile List<HostPort> localSeeds = List.of();
 
-    public RecordPublisher(
-            AgentConfig config,
-            SettingsFile settings,
-            TrustedSubnets subnets,
-            Containers containers,
-            GossipLoop gossip,
-            LiveMap map) {
-        this.config = config;
-        this.settings = settings;
+    public RecordPublisher(NodeCore core, TrustedSubnets subnets, Containers containers) {
+        this.config = core.config();
+        this.settings = core.settings();
         this.subnets = subnets;
         this.containers = containers;
-        this.gossip = gossip;
-        this.map = map;
+        this.gossip = core.gossip();
+        this.map = core.map();
         containers.limitClaims(claims -> recordExcess(claims, map.get().local().trusted()));
     }
 

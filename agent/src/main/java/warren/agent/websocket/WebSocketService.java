@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -16,17 +17,21 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.kernel.PortHolder;
 import warren.agent.member.GossipLoop;
-import warren.agent.member.Rejoiner;
 import warren.agent.peer.WebSockets;
 import warren.agent.problem.ProblemCode;
-import warren.agent.store.StateDirectory;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
+import warren.control.WebSocketStatus;
+import warren.control.api.Routes;
 import warren.net.Endpoint;
 import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
@@ -37,7 +42,7 @@ import warren.websocket.Settings;
 
 /// Runs the WebSocket process while this node is an entry point or needs one. After [#start] it is
 /// confined to the `paths` loop, except for [#joinedAt] and [#problems].
-public final class WebSocketService implements WebSockets {
+public final class WebSocketService implements WebSockets, Feature {
     private static final Logger LOG = System.getLogger(WebSocketService.class.getName());
 
     /// How often to check the process: while it runs, while it starts, and after it has failed.
@@ -64,23 +69,24 @@ public final class WebSocketService implements WebSockets {
     private long dueNanos;
     private volatile @Nullable Finding problem;
 
-    public WebSocketService(
-            Host host,
-            AgentConfig config,
-            StateDirectory state,
-            GossipLoop gossip,
-            Rejoiner rejoiner,
-            Supplier<ProbePorts> ports)
-            throws IOException {
-        this.host = host;
-        this.config = config;
-        this.gossip = gossip;
+    public WebSocketService(NodeCore core, Supplier<ProbePorts> ports) throws IOException {
+        this.host = core.host();
+        this.config = core.config();
+        this.gossip = core.gossip();
         this.ports = ports;
         this.proxies = EntryDialing.proxies(config);
-        this.own = new OwnEntryPoint(config, state, gossip);
-        this.urls = new EntryUrls(state);
-        this.tester = new EntryTester(host, proxies, rejoiner);
+        this.own = new OwnEntryPoint(config, core.files().directory(), gossip);
+        this.urls = new EntryUrls(core.files().directory());
+        this.tester = new EntryTester(host, proxies, core.rejoiner());
         this.dueNanos = host.nanoTime();
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(
+                Routes.WEBSOCKET,
+                _ -> new WebSocketStatus(Objects.toString(gossip.view().own().entryPoint(), null)));
+        registry.addFindings(Check.PATHS, this::problems);
     }
 
     private static Path directory(AgentConfig config) {

@@ -15,49 +15,28 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.AddressReport;
-import warren.control.AttachRequest;
-import warren.control.Attachment;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
-import warren.control.ContainerRule;
 import warren.control.ControlClient;
-import warren.control.DetachRequest;
-import warren.control.Detachment;
 import warren.control.DockerNetwork;
-import warren.control.EndpointRequest;
-import warren.control.Endpoints;
-import warren.control.Explanation;
-import warren.control.FastPathStatus;
-import warren.control.InitRequest;
-import warren.control.JoinRequest;
-import warren.control.KeyStatus;
-import warren.control.LaggingNode;
-import warren.control.LeaveRequest;
-import warren.control.MatrixRequest;
-import warren.control.MatrixRow;
-import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.PeerStatus;
-import warren.control.PingReport;
 import warren.control.Problem;
-import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
-import warren.control.SecretStatus;
 import warren.control.Status;
-import warren.control.Step;
 import warren.control.Token;
-import warren.control.Trust;
-import warren.control.TrustRequest;
-import warren.control.WebSocketStatus;
-import warren.control.WhyRequest;
+import warren.control.api.Route;
+import warren.control.api.Routes;
 
 /// The server and the client together, over a real Unix socket.
 @Timeout(180)
@@ -82,30 +61,41 @@ class HttpApiTest {
     }
 
     @Test
-    void everyEndpointRoundTrips() throws IOException {
+    void requestsAndResponsesOfEachShapeRoundTrip() throws IOException {
         ControlClient client = new ControlClient(socket);
-        assertEquals("init alpha", client.init(new InitRequest("alpha", null, List.of())).name());
-        assertEquals("join T", client.join(new JoinRequest("T", "beta", List.of())).name());
         assertEquals(new Token("token"), client.token());
-        assertEquals(Status.State.UNINITIALISED, client.status().state());
-        assertEquals(1000, client.peers().size());
-        assertEquals(node.containers(), client.containers());
-        assertEquals(node.rotateKey(), client.rotateKey());
-        assertEquals(1, client.addresses().claimed());
-        assertEquals(node.why(new WhyRequest("a", "b")), client.why(new WhyRequest("a", "b")));
-        assertEquals(node.ping(new NodeRequest("b")), client.ping(new NodeRequest("b")));
-        assertEquals(
-                "a", client.matrix(new MatrixRequest(List.of("a"), List.of())).getFirst().id());
-        assertEquals(node.doctor(), client.doctor());
-        assertEquals(
-                new Attachment("c1", "10.100.0.3", "169.254.1.1", 1420),
-                client.attach(new AttachRequest("c1", "/run/netns/c1", "10.100.0.3")));
-        assertTrue(client.detach(new DetachRequest("c1")).attached());
-        assertEquals("c1", node.detached);
+        node.routes.add(Routes.EVICT, request -> new NodeRef(request.node(), "i"));
+        assertEquals(new NodeRef("b", "i"), client.evict(new NodeRequest("b")));
+        var containers =
+                Collections.nCopies(
+                        1000,
+                        new ClusterContainer("db", "n", "i", "warren", "10.100.0.2", "running"));
+        node.routes.add(Routes.CONTAINERS, _ -> containers);
+        assertEquals(containers, client.containers());
+        node.routes.add(Routes.ENABLE_DOCKER, _ -> new DockerNetwork("enabled", ""));
+        node.routes.add(Routes.DISABLE_DOCKER, _ -> new DockerNetwork("disabled", ""));
         assertEquals("enabled", client.docker(true).name());
         assertEquals("disabled", client.docker(false).name());
-        assertEquals(new CniSetup("enabled", "f", List.of("portmap")), client.cni(true));
+        node.routes.add(Routes.ENABLE_CNI, _ -> new CniSetup("enabled", "f", List.of()));
+        node.routes.add(Routes.DISABLE_CNI, _ -> new CniSetup("disabled", "f", List.of()));
+        assertEquals("enabled", client.cni(true).name());
         assertEquals("disabled", client.cni(false).name());
+    }
+
+    @Test
+    void theManualListsEveryRoute() throws IOException {
+        Set<String> listed =
+                Pattern.compile("`((GET|POST) /v1/[a-z/-]+)`")
+                        .matcher(Files.readString(Path.of("../docs/api.md")))
+                        .results()
+                        .map(it -> it.group(1))
+                        .filter(it -> !it.equals("POST /v1/cni"))
+                        .collect(Collectors.toSet());
+        assertEquals(
+                listed,
+                Routes.all().stream()
+                        .map(it -> it.method() + " " + it.path())
+                        .collect(Collectors.toSet()));
     }
 
     @Test
@@ -196,201 +186,26 @@ class HttpApiTest {
     }
 
     /// A node with canned responses.
-    private static final class ScriptedNode implements AgentApi, NodeApi {
+    private static final class ScriptedNode implements AgentApi {
+        private final RouteTable routes = new RouteTable();
         private IOException failure;
-        private String detached;
 
-        @Override
-        public Attachment attachProtected(ProtectedAttachRequest request) {
-            throw new UnsupportedOperationException();
+        ScriptedNode() {
+            routes.add(Routes.TOKEN, _ -> new Token("token"));
+            routes.add(Routes.STATUS, _ -> Status.uninitialised(List.of()));
         }
 
         @Override
-        public List<ContainerRule> rules() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public DeviceApi devices() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Membership init(InitRequest request) {
-            return new Membership("c", "n", "init " + request.name(), "i", "a");
-        }
-
-        @Override
-        public Membership join(JoinRequest request) {
-            return new Membership("c", "n", "join " + request.token(), "i", "a");
-        }
-
-        @Override
-        public NodeApi node() {
-            return this;
-        }
-
-        @Override
-        public Token token() throws IOException {
+        public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
             if (failure != null) {
                 throw failure;
             }
-            return new Token("token");
-        }
-
-        @Override
-        public KeyStatus key() {
-            return new KeyStatus("k", 5, null, false, null);
-        }
-
-        @Override
-        public KeyStatus rotateKey() {
-            return new KeyStatus("k", 5, 7L, true, "w");
-        }
-
-        @Override
-        public SecretStatus secret() {
-            return new SecretStatus(3, 2, List.of(), List.of());
-        }
-
-        @Override
-        public WebSocketStatus webSocket() {
-            return new WebSocketStatus(null);
-        }
-
-        @Override
-        public FastPathStatus fastPath() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<LaggingNode> laggingNodes() {
-            return List.of();
-        }
-
-        @Override
-        public SecretStatus rotate() {
-            return new SecretStatus(
-                    4, 2, List.of(new SecretStatus.Waiting("n", "i", true)), List.of());
-        }
-
-        @Override
-        public Endpoints endpoints() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Endpoints endpoints(EndpointRequest request) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Trust trust() {
-            return new Trust(List.of(), List.of());
-        }
-
-        @Override
-        public Trust trust(TrustRequest request) {
-            return new Trust(List.of(request.subnet()), List.of());
-        }
-
-        @Override
-        public NodeRef evict(NodeRequest request) {
-            return new NodeRef(request.node(), "i");
-        }
-
-        @Override
-        public NodeRef forget(NodeRequest request) {
-            return new NodeRef(request.node(), "f");
-        }
-
-        @Override
-        public Membership leave(LeaveRequest request) throws IOException {
-            if (!request.force()) {
-                throw new RefusedException(new Problem("a container is attached", null));
-            }
-            return new Membership("c1", "10.100.0.0/16", "a", "aa", "fd00::1");
+            return routes.call(route, request);
         }
 
         @Override
         public MetricsRoute.Body metrics() {
             return _ -> {};
-        }
-
-        @Override
-        public Status status() {
-            return Status.uninitialised(List.of());
-        }
-
-        @Override
-        public List<ClusterContainer> containers() {
-            return List.of(new ClusterContainer("db", "n", "i", "warren", "10.100.0.2", "running"));
-        }
-
-        @Override
-        public List<PeerStatus> peers() {
-            PeerStatus peer =
-                    new PeerStatus(
-                            "n", "i", "a", "k", "alive", "none", null, null, 0, 0, 1420, List.of());
-            return java.util.Collections.nCopies(1000, peer);
-        }
-
-        @Override
-        public Explanation why(WhyRequest request) {
-            String verdict = request.from() + " to " + request.to();
-            return new Explanation(false, verdict, List.of(Step.bad("a", "route", "none")));
-        }
-
-        @Override
-        public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-            return List.of(new MatrixRow(request.rows().getFirst(), List.of(), List.of()));
-        }
-
-        @Override
-        public PingReport ping(NodeRequest request) {
-            PingReport.Hop hop = new PingReport.Hop("a", request.node(), 2, List.of(700L));
-            return new PingReport(request.node(), "direct", null, 1420, List.of(hop));
-        }
-
-        @Override
-        public Explanation doctor() {
-            return new Explanation(true, "fit", List.of(Step.unknown("a", "clock", "alone")));
-        }
-
-        @Override
-        public AddressReport addresses() {
-            return new AddressReport("10.100.0.0/16", "fd00::/48", 65536, 1, List.of(), List.of());
-        }
-
-        @Override
-        public Attachment attach(AttachRequest request) {
-            return new Attachment(request.name(), request.address(), "169.254.1.1", 1420);
-        }
-
-        @Override
-        public Detachment detach(DetachRequest request) {
-            detached = request.name();
-            return new Detachment(true);
-        }
-
-        @Override
-        public DockerNetwork docker(boolean enabled) {
-            return new DockerNetwork(enabled ? "enabled" : "disabled", "10.100.0.0/16");
-        }
-
-        @Override
-        public InvitationApi invitations() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public NetworkApi networks() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CniSetup cni(boolean enabled) {
-            return new CniSetup(enabled ? "enabled" : "disabled", "f", List.of("portmap"));
         }
 
         @Override

@@ -32,6 +32,7 @@ import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// `web` on node a, and `db` with a rule on node b, with whole agents in memory.
@@ -107,7 +108,7 @@ class AccessRulesTest {
         pass(10);
         a.kill();
         pass(60);
-        c.daemon().node().forget(new NodeRequest("a"));
+        c.daemon().call(Routes.FORGET, new NodeRequest("a"));
 
         MemoryContainer guest = reuse(c);
         pass(5);
@@ -120,7 +121,7 @@ class AccessRulesTest {
     void onlyItsIssuerMaySendAnAdmittedAddressByVxlan() throws IOException {
         Agent c = agents.join("c", a);
         for (Agent each : agents.all()) {
-            each.daemon().node().trust(new TrustRequest("192.168.0.0/16", false));
+            each.daemon().call(Routes.CHANGE_TRUST, new TrustRequest("192.168.0.0/16", false));
         }
         pass(30);
         IpAddress inBlockOfA = IpAddress.v4((int) web.address().low() + 1);
@@ -144,7 +145,7 @@ class AccessRulesTest {
     void anAddressIsQuarantinedWhenAForgottenHolderReturns() throws IOException {
         agents.divide();
         pass(30);
-        a.daemon().node().forget(new NodeRequest("b"));
+        a.daemon().call(Routes.FORGET, new NodeRequest("b"));
         web.stop();
         MemoryContainer guest = reuse(a);
         b.host().filter().refuse("no nft");
@@ -184,9 +185,9 @@ class AccessRulesTest {
     void aNameCountsOnlyOnTheSameNetworkAndIncludesDevices() throws IOException {
         String laptop =
                 a.daemon()
-                        .node()
-                        .devices()
-                        .add(new DeviceRequest("Laptop", null, null, null, false, null))
+                        .call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest("Laptop", null, null, null, false, null))
                         .device()
                         .address();
         MemoryContainer other =
@@ -259,7 +260,7 @@ class AccessRulesTest {
     }
 
     private static Explanation why(Agent on, String from, String to) throws IOException {
-        return on.daemon().node().why(new WhyRequest(from, to));
+        return on.daemon().call(Routes.WHY, new WhyRequest(from, to));
     }
 
     @Test
@@ -312,11 +313,11 @@ class AccessRulesTest {
         for (Agent on : List.of(a, b)) {
             assertEquals(
                     Collections.nCopies(21, RULE),
-                    on.daemon().node().rules().stream().map(ContainerRule::allow).toList());
+                    on.daemon().call(Routes.RULES).stream().map(ContainerRule::allow).toList());
         }
         b.kill();
         assertEquals(
                 Collections.nCopies(21, null),
-                a.daemon().node().rules().stream().map(ContainerRule::allow).toList());
+                a.daemon().call(Routes.RULES).stream().map(ContainerRule::allow).toList());
     }
 }

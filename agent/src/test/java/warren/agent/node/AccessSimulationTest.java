@@ -25,6 +25,7 @@ import warren.cluster.node.MemberState;
 import warren.control.JoinRequest;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Whole agents under random starts, stops, address reuse, late names, agent stops and partitions.
@@ -83,7 +84,7 @@ class AccessSimulationTest {
                         .connect((one, other) -> !pair.contains(one) || !pair.contains(other));
             }
             case 3, 4 -> agents.unite();
-            case 5, 6 -> agent.daemon().node().forget(new NodeRequest(agents.any().name()));
+            case 5, 6 -> agent.daemon().call(Routes.FORGET, new NodeRequest(agents.any().name()));
             case 7 -> announce(agent);
             default -> toggle(agent, any(NAMES));
         }
@@ -171,7 +172,7 @@ class AccessSimulationTest {
         Agent first = agents.all().getFirst();
         for (Agent agent : agents.all()) {
             if (hasForgotten(agent, first) && hasForgotten(first, agent)) {
-                String token = first.daemon().node().token().token();
+                String token = first.daemon().call(Routes.TOKEN).token();
                 String via = first.host().address().toString();
                 agent.daemon().join(new JoinRequest(token, null, List.of(), false, via));
             }
@@ -179,7 +180,7 @@ class AccessSimulationTest {
     }
 
     private static boolean hasForgotten(Agent agent, Agent other) throws IOException {
-        return agent.daemon().running().components().map.get().view().members().stream()
+        return agent.daemon().running().components().core.map().get().view().members().stream()
                 .anyMatch(
                         it ->
                                 it.record().name().equals(other.name())

@@ -25,6 +25,7 @@ import warren.control.Finding;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Moves a fixed address from node a to node b, and watches from node c.
@@ -57,7 +58,7 @@ class AddressTakeoverTest {
         String id = a.saved().identity().id().toString(); // b might have the same name
         assertTrue(String.valueOf(refused.problem().hint()).contains("`warren forget " + id + "`"));
 
-        b.daemon().node().forget(new NodeRequest("a"));
+        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, FIXED);
         assertServes(b, FIXED);
     }
@@ -66,7 +67,7 @@ class AddressTakeoverTest {
     void aReturningNodeKeepsItsAddressUntilItReleasesIt() throws IOException {
         attach(a, FIXED);
         cutOff(a);
-        b.daemon().node().forget(new NodeRequest("a"));
+        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, FIXED);
 
         agents.unite();
@@ -74,7 +75,7 @@ class AddressTakeoverTest {
         assertServes(a, FIXED);
         assertTrue(conflict(b).cause().contains("node a ("), conflict(b).cause());
 
-        a.daemon().node().detach(new DetachRequest("db"));
+        a.daemon().call(Routes.DETACH, new DetachRequest("db"));
         agents.pass(Duration.ofSeconds(5));
         assertServes(b, FIXED);
     }
@@ -96,7 +97,8 @@ class AddressTakeoverTest {
 
         String command = String.valueOf(conflict.command());
         assertTrue(command.startsWith("warren forget "), command);
-        b.daemon().node().forget(new NodeRequest(command.substring("warren forget ".length())));
+        b.daemon()
+                .call(Routes.FORGET, new NodeRequest(command.substring("warren forget ".length())));
         agents.pass(Duration.ofSeconds(5));
         assertServes(b, FIXED);
     }
@@ -137,7 +139,7 @@ class AddressTakeoverTest {
                 late.problem().line().matches(".*node a by shop.*warren forget.*"), late::toString);
         assertEquals(a.host().tunnel().publicKey(), c.host().tunnel().route(address));
 
-        b.daemon().node().forget(new NodeRequest("a"));
+        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, address);
         assertServes(b, address);
     }
@@ -146,7 +148,7 @@ class AddressTakeoverTest {
     void whyNamesAnAddressConflict() throws IOException {
         attach(a, FIXED);
         cutOff(a);
-        b.daemon().node().forget(new NodeRequest("a"));
+        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, "loser", FIXED);
         MemoryContainer.start(b, "client", null, null);
         agents.unite();
@@ -158,7 +160,7 @@ class AddressTakeoverTest {
                         new WhyRequest("client", "loser"),
                         new WhyRequest("loser", "client"),
                         new WhyRequest("loser", "c"))) {
-            Explanation result = b.daemon().node().why(path);
+            Explanation result = b.daemon().call(Routes.WHY, path);
             assertTrue(result.verdict().contains(conflict(b).cause()), result::toString);
             assertFalse(result.toString().contains("another program"), result::toString);
             assertEquals(path.to().equals("db"), result.good(), result::toString);
@@ -178,7 +180,7 @@ class AddressTakeoverTest {
     private static void attach(Agent node, String name, IpAddress address) throws IOException {
         String netns = "/run/netns/" + name;
         node.host().containers().add(netns, address.low());
-        node.daemon().node().attach(new AttachRequest(name, netns, address.toString(), null));
+        node.daemon().call(Routes.ATTACH, new AttachRequest(name, netns, address.toString(), null));
     }
 
     private static List<Finding> conflicts(Agent node) {

@@ -43,6 +43,7 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
 import warren.control.NodeStatus;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
@@ -98,7 +99,7 @@ final class Agents implements AutoCloseable {
 
     Agent join(String name, Agent member) throws IOException {
         Agent agent = new Agent(name);
-        agent.join(member.daemon.node().token().token());
+        agent.join(member.daemon.call(Routes.TOKEN).token());
         return agent;
     }
 
@@ -107,7 +108,7 @@ final class Agents implements AutoCloseable {
         List<Agent> members = List.copyOf(all);
         for (int i = 0; i < count; i++) {
             Agent member = members.get(random.nextInt(members.size()));
-            String token = member.daemon.node().token().token();
+            String token = member.daemon.call(Routes.TOKEN).token();
             Agent agent = new Agent("n" + all.size());
             agent.host.start("join", () -> agent.join(token));
         }
@@ -231,8 +232,7 @@ final class Agents implements AutoCloseable {
             host.containers().add(netns, 1);
             container =
                     IpAddress.parse(
-                            daemon.node()
-                                    .attach(new AttachRequest(name, netns, null, null))
+                            daemon.call(Routes.ATTACH, new AttachRequest(name, netns, null, null))
                                     .address());
         }
 
@@ -251,7 +251,7 @@ final class Agents implements AutoCloseable {
             if (status == null) {
                 return;
             }
-            ClusterId cluster = JoinToken.parse(daemon.node().token().token()).cluster();
+            ClusterId cluster = JoinToken.parse(daemon.call(Routes.TOKEN).token()).cluster();
             words.put(NodeAddress.nodes(cluster).toString(), "NODES");
             words.put(NodeAddress.containers(cluster).toString(), "CONTAINERS6");
             words.put(status.address(), name);

@@ -27,6 +27,7 @@ import warren.control.NodeRequest;
 import warren.control.Status;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 
@@ -70,7 +71,7 @@ class AgentsTest {
         b.host().takeJoinPort(true);
         b.restart();
         agents.pass(Duration.ofSeconds(10));
-        assertEquals("alive", a.daemon().node().peers().getFirst().state());
+        assertEquals("alive", a.daemon().call(Routes.PEERS).getFirst().state());
         assertTrue(b.daemon().status().problems().getFirst().contains("TCP 51821"));
         b.host().takeJoinPort(false);
         agents.pass(Duration.ofSeconds(5));
@@ -134,7 +135,7 @@ class AgentsTest {
         agents.pass(Duration.ofSeconds(3));
         assertEquals(b.container().toString(), a.resolve("b.warren.internal"));
         assertEquals(a.container().toString(), b.resolve("a.warren.internal"));
-        b.daemon().node().detach(new DetachRequest("b"));
+        b.daemon().call(Routes.DETACH, new DetachRequest("b"));
         agents.pass(Duration.ofSeconds(3));
         // Only the node has that name now.
         assertNotEquals(b.container().toString(), a.resolve("b.warren.internal"));
@@ -149,8 +150,8 @@ class AgentsTest {
         b.attach();
         agents.pass(Duration.ofSeconds(10));
         String before = a.text();
-        a.daemon().node().trust(new TrustRequest(LAN, false));
-        b.daemon().node().trust(new TrustRequest(LAN, false));
+        a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
+        b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
         agents.pass(Duration.ofSeconds(20));
         assertEquals(List.of("b"), a.daemon().status().unencrypted());
         assertEquals("wrvx", a.host().kernel().route(b.container()));
@@ -158,9 +159,9 @@ class AgentsTest {
 
         a.host().filter().refuse("nft fails");
         TrustRequest withdrawal = new TrustRequest(LAN, true);
-        assertThrows(IOException.class, () -> a.daemon().node().trust(withdrawal));
+        assertThrows(IOException.class, () -> a.daemon().call(Routes.CHANGE_TRUST, withdrawal));
         a.host().filter().refuse(null);
-        a.daemon().node().trust(withdrawal);
+        a.daemon().call(Routes.CHANGE_TRUST, withdrawal);
         assertFalse(a.text().contains("unencrypted"), a.text());
         assertEquals("wg0", a.host().kernel().route(b.container()));
         agents.pass(Duration.ofSeconds(10));
@@ -175,8 +176,8 @@ class AgentsTest {
         a.attach();
         b.attach();
         a.host().filter().lack(NftFeature.FIB);
-        a.daemon().node().trust(new TrustRequest(LAN, false));
-        b.daemon().node().trust(new TrustRequest(LAN, false));
+        a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
+        b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
         agents.pass(Duration.ofSeconds(30));
         assertEquals("wg0", a.host().kernel().route(b.container()));
         assertEquals("wg0", b.host().kernel().route(a.container()));
@@ -190,16 +191,16 @@ class AgentsTest {
         agents.pass(Duration.ofMinutes(1));
         agents.network().narrow(1400);
         agents.pass(Duration.ofMinutes(1));
-        assertEquals(1420, a.daemon().node().peers().getFirst().mtu());
+        assertEquals(1420, a.daemon().call(Routes.PEERS).getFirst().mtu());
         a.host().tunnel().count(Objects.requireNonNull(b.host().tunnel().publicKey()), 0, 100_000);
         agents.pass(Duration.ofSeconds(10));
-        assertEquals(1320, a.daemon().node().peers().getFirst().mtu());
-        assertEquals(1420, b.daemon().node().peers().getFirst().mtu());
+        assertEquals(1320, a.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1420, b.daemon().call(Routes.PEERS).getFirst().mtu());
 
         Link link = Objects.requireNonNull(b.host().kernel().snapshot().link("eth0"));
         b.host().kernel().apply(new Change.SetLink(link.index(), LinkSettings.NONE.withMtu(1400)));
         agents.pass(Duration.ofSeconds(1));
-        assertEquals(1320, b.daemon().node().peers().getFirst().mtu());
+        assertEquals(1320, b.daemon().call(Routes.PEERS).getFirst().mtu());
     }
 
     @Test
@@ -210,11 +211,11 @@ class AgentsTest {
         agents.network().narrow(1280);
         a.host().tunnel().count(Objects.requireNonNull(b.host().tunnel().publicKey()), 0, 100_000);
         agents.pass(Duration.ofSeconds(30));
-        assertEquals(1200, a.daemon().node().peers().getFirst().mtu());
+        assertEquals(1200, a.daemon().call(Routes.PEERS).getFirst().mtu());
 
         agents.network().narrow(1500);
         agents.pass(Duration.ofMinutes(2));
-        assertEquals(1420, a.daemon().node().peers().getFirst().mtu());
+        assertEquals(1420, a.daemon().call(Routes.PEERS).getFirst().mtu());
     }
 
     /// The tunnel does not count the packets that bypass it.
@@ -222,13 +223,13 @@ class AgentsTest {
     void measuresPathMtuOverVxlan() throws IOException {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
-        a.daemon().node().trust(new TrustRequest(LAN, false));
-        b.daemon().node().trust(new TrustRequest(LAN, false));
+        a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
+        b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
         agents.pass(Duration.ofSeconds(20));
-        assertEquals("vxlan", a.daemon().node().peers().getFirst().path());
+        assertEquals("vxlan", a.daemon().call(Routes.PEERS).getFirst().path());
         agents.network().narrow(1400);
         agents.pass(Duration.ofSeconds(15));
-        assertEquals(1320, a.daemon().node().peers().getFirst().mtu());
+        assertEquals(1320, a.daemon().call(Routes.PEERS).getFirst().mtu());
     }
 
     @Test
@@ -291,10 +292,10 @@ class AgentsTest {
         agents.pass(Duration.ofMinutes(2));
         for (int i = 1; i < 5; i++) {
             agents.join("f" + i, a);
-            agents.all().get(i).daemon().node().rotate();
+            agents.all().get(i).daemon().call(Routes.ROTATE_SECRET);
             agents.pass(Duration.ofSeconds(20));
             for (Agents.Agent agent : agents.all()) {
-                assertEquals(i + 1, agent.daemon().node().secret().epoch(), agent.name());
+                assertEquals(i + 1, agent.daemon().call(Routes.SECRET).epoch(), agent.name());
                 assertEquals(List.of(), agent.daemon().status().problems(), agent.name());
             }
         }
@@ -306,12 +307,12 @@ class AgentsTest {
         agents.join("b", a);
         Agents.Agent out = agents.join("c", a);
         agents.pass(Duration.ofMinutes(2));
-        a.daemon().node().evict(new NodeRequest("c"));
+        a.daemon().call(Routes.EVICT, new NodeRequest("c"));
         agents.pass(Duration.ofMinutes(2));
         List<String> problems = out.daemon().status().problems();
         assertEquals(1, problems.size(), problems::toString);
         assertTrue(problems.getFirst().startsWith("this node was evicted"), problems::toString);
-        assertThrows(IOException.class, () -> out.daemon().node().rotate());
+        assertThrows(IOException.class, () -> out.daemon().call(Routes.ROTATE_SECRET));
     }
 
     @Test
@@ -323,8 +324,8 @@ class AgentsTest {
         agents.pass(Duration.ofMinutes(2));
         agents.divide();
         agents.pass(Duration.ofSeconds(1));
-        a.daemon().node().evict(new NodeRequest("d"));
-        agents.all().get(3).daemon().node().evict(new NodeRequest("a"));
+        a.daemon().call(Routes.EVICT, new NodeRequest("d"));
+        agents.all().get(3).daemon().call(Routes.EVICT, new NodeRequest("a"));
         agents.pass(Duration.ofMinutes(1));
         agents.unite();
         agents.pass(Duration.ofMinutes(3));
@@ -335,7 +336,7 @@ class AgentsTest {
             assertFalse(problems.toString().contains("UDP"), problems::toString);
         }
         for (String other : List.of("b", "f")) {
-            Explanation why = a.daemon().node().why(new WhyRequest(null, other));
+            Explanation why = a.daemon().call(Routes.WHY, new WhyRequest(null, other));
             assertTrue(why.verdict().contains("have incompatible cluster secrets"), why::verdict);
         }
     }
@@ -358,15 +359,15 @@ class AgentsTest {
         agents.unite();
         agents.settle();
 
-        agents.any().daemon().node().rotate();
+        agents.any().daemon().call(Routes.ROTATE_SECRET);
         agents.pass(Duration.ofSeconds(2));
         agents.settle();
         for (Agents.Agent agent : agents.all()) {
-            assertEquals(2, agent.daemon().node().secret().epoch(), agent.name());
+            assertEquals(2, agent.daemon().call(Routes.SECRET).epoch(), agent.name());
         }
 
         Agents.Agent evicted = agents.all().removeLast();
-        agents.any().daemon().node().evict(new NodeRequest(evicted.name()));
+        agents.any().daemon().call(Routes.EVICT, new NodeRequest(evicted.name()));
         agents.pass(Duration.ofSeconds(2));
         agents.settle();
         for (Agents.Agent agent : agents.all()) {

@@ -22,6 +22,7 @@ import warren.agent.api.CniResponse;
 import warren.agent.container.ContainerLink;
 import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
+import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
 /// The rules of the CNI specification 1.1.0 for plugins, each checked by a test that quotes it. A
@@ -119,7 +120,7 @@ class CniPluginTest extends PluginTest {
 
     private long inUse() throws IOException {
         agents.pass(Duration.ofSeconds(1)); // the report follows soon after a DEL
-        return agent.daemon().node().addresses().owners().getFirst().prefixes().stream()
+        return agent.daemon().call(Routes.ADDRESSES).owners().getFirst().prefixes().stream()
                 .mapToLong(prefix -> prefix.inUse() == null ? 0 : prefix.inUse())
                 .sum();
     }
@@ -254,7 +255,7 @@ class CniPluginTest extends PluginTest {
     /// return with an error."
     @Test
     void refusesAnExistingInterface() throws IOException {
-        agent.daemon().node().attach(new AttachRequest("mine", NETNS, null));
+        agent.daemon().call(Routes.ATTACH, new AttachRequest("mine", NETNS, null));
         call("ADD").fail(CONTAINER, "taken");
         assertEquals(List.of("mine"), containers().stream().map(ContainerStatus::name).toList());
         assertEquals(2, inUse());

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
+import warren.control.api.Routes;
 
 @ExtendWith(FastCurves.class)
 class ContainerListTest {
@@ -28,15 +29,13 @@ class ContainerListTest {
             b.attach(); // a container with its node's name
             String subnet =
                     a.daemon()
-                            .node()
-                            .networks()
-                            .create(new NetworkRequest("shop", null, false))
+                            .call(Routes.CREATE_NETWORK, new NetworkRequest("shop", null, false))
                             .networks()
                             .getFirst()
                             .subnet();
             String address = subnet.replaceFirst("0/.*", "9");
             a.host().containers().add("/run/netns/db", 1);
-            a.daemon().node().attach(new AttachRequest("db", "/run/netns/db", address, null));
+            a.daemon().call(Routes.ATTACH, new AttachRequest("db", "/run/netns/db", address, null));
             agents.pass(Duration.ofSeconds(10));
             List<String> expected =
                     List.of(
@@ -52,7 +51,7 @@ class ContainerListTest {
     }
 
     private static List<String> rows(Agents.Agent agent) throws IOException {
-        return agent.daemon().node().containers().stream()
+        return agent.daemon().call(Routes.CONTAINERS).stream()
                 .map(
                         it ->
                                 String.join(

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.api.DeviceApi;
 import warren.agent.device.Devices;
 import warren.agent.dns.DnsQuery;
 import warren.agent.firewall.NftFeature;
@@ -46,6 +45,7 @@ import warren.control.NetworkRequest;
 import warren.control.NewDevice;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 import warren.linux.route.AssignedAddress;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -71,8 +71,8 @@ class DevicesTest {
         agents.pass(Duration.ofSeconds(10));
     }
 
-    private DeviceApi api() throws IOException {
-        return gateway.daemon().node().devices();
+    private Daemon api() throws IOException {
+        return gateway.daemon();
     }
 
     private static DeviceRequest named(String name) {
@@ -93,7 +93,7 @@ class DevicesTest {
     }
 
     private List<String> names() throws IOException {
-        return api().list().stream().map(DeviceStatus::name).toList();
+        return api().call(Routes.DEVICES).stream().map(DeviceStatus::name).toList();
     }
 
     private void restart() throws IOException {
@@ -107,7 +107,7 @@ class DevicesTest {
 
     @Test
     void theFileMatchesTheGatewayWhichKeepsNoPrivateKey() throws IOException {
-        NewDevice added = api().add(named("Laptop"));
+        NewDevice added = api().call(Routes.ADD_DEVICE, named("Laptop"));
         PublicKey key = new X25519().publicKey(PrivateKey.ofBase64(field(added, "PrivateKey")));
 
         assertEquals(
@@ -144,7 +144,8 @@ class DevicesTest {
     @Test
     void optionsChangeTheFile() throws IOException {
         NewDevice added =
-                api().add(
+                api().call(
+                                Routes.ADD_DEVICE,
                                 new DeviceRequest(
                                         "router",
                                         "10.100.200.0/24",
@@ -164,13 +165,14 @@ class DevicesTest {
 
     @Test
     void aPublicEndpointIsPreferredAndAPrivateOneGetsAWarning() throws IOException {
-        gateway.daemon().node().endpoints(new EndpointRequest(List.of("192.168.1.5:4000")));
-        NewDevice inside = api().add(named("one"));
         gateway.daemon()
-                .node()
-                .endpoints(
+                .call(Routes.SET_ENDPOINTS, new EndpointRequest(List.of("192.168.1.5:4000")));
+        NewDevice inside = api().call(Routes.ADD_DEVICE, named("one"));
+        gateway.daemon()
+                .call(
+                        Routes.SET_ENDPOINTS,
                         new EndpointRequest(List.of("192.168.1.5", "2001:db8::7", "203.0.113.7")));
-        NewDevice outside = api().add(named("two"));
+        NewDevice outside = api().call(Routes.ADD_DEVICE, named("two"));
 
         assertEquals("192.168.1.5:51823", field(inside, "Endpoint"));
         assertTrue(inside.warnings().toString().contains("192.168.1.5 is a private address"));
@@ -194,7 +196,7 @@ class DevicesTest {
         gateway.configure("websocket = 443\n");
         agents.pass(Duration.ofSeconds(15));
 
-        NewDevice added = api().add(named("laptop"));
+        NewDevice added = api().call(Routes.ADD_DEVICE, named("laptop"));
 
         assertEquals("[2001:db8::3]:51823", field(added, "Endpoint"));
         assertTrue(added.warnings().toString().contains("IPv4-only"), added.warnings()::toString);
@@ -209,7 +211,7 @@ class DevicesTest {
 
         for (int port : List.of(51820, 51821, 51822, 4789, 443, 51823, 4000)) {
             var request = new DeviceRequest("at-" + port, null, null, own + port, false, null);
-            String warnings = api().add(request).warnings().toString();
+            String warnings = api().call(Routes.ADD_DEVICE, request).warnings().toString();
             assertEquals(
                     port != 51823 && port != 4000,
                     warnings.contains(own + 51823),
@@ -219,10 +221,16 @@ class DevicesTest {
 
     @Test
     void aNetworkNameMayHaveAnyCase() throws IOException {
-        gateway.daemon().node().networks().create(new NetworkRequest("backend", null, false));
+        gateway.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("backend", null, false));
 
-        NewDevice one = api().add(new DeviceRequest("one", "Backend", null, null, false, null));
-        NewDevice two = api().add(new DeviceRequest("two", "WARREN", null, null, false, null));
+        NewDevice one =
+                api().call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest("one", "Backend", null, null, false, null));
+        NewDevice two =
+                api().call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest("two", "WARREN", null, null, false, null));
 
         assertEquals("backend", one.device().network());
         assertEquals("warren", two.device().network());
@@ -270,9 +278,9 @@ class DevicesTest {
     @ParameterizedTest
     @MethodSource("mistakes")
     void mistakesChangeNothing(DeviceRequest request, String words) throws IOException {
-        api().add(new DeviceRequest("first", null, KEY, null, false, null));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("first", null, KEY, null, false, null));
 
-        assertRefusedWithoutChange(words, () -> api().add(request));
+        assertRefusedWithoutChange(words, () -> api().call(Routes.ADD_DEVICE, request));
     }
 
     private void assertRefusedWithoutChange(String words, Executable action) throws IOException {
@@ -287,7 +295,7 @@ class DevicesTest {
         Path file = gateway.file("devices.json");
         return gateway.rawText().replaceAll("sysctl .* wg0 = 1\n", "")
                 + tunnel().render()
-                + gateway.daemon().node().addresses()
+                + gateway.daemon().call(Routes.ADDRESSES)
                 + (Files.exists(file) ? Files.readString(file) : "");
     }
 
@@ -295,7 +303,8 @@ class DevicesTest {
     void nothingRemainsIfTheInterfaceCannotStart() throws IOException {
         tunnel().setBroken(true);
 
-        assertRefusedWithoutChange("no /dev/net/tun", () -> api().add(named("laptop")));
+        assertRefusedWithoutChange(
+                "no /dev/net/tun", () -> api().call(Routes.ADD_DEVICE, named("laptop")));
         assertEquals("[]", problems());
     }
 
@@ -316,7 +325,7 @@ class DevicesTest {
     private boolean addsWithin(int calls, boolean started) {
         gateway.host().timeOutAfter("reconcile", calls, started);
         try {
-            api().add(named("laptop"));
+            api().call(Routes.ADD_DEVICE, named("laptop"));
             return true;
         } catch (IOException e) {
             assertTrue(e.getMessage().contains("in time"), e.getMessage());
@@ -331,7 +340,9 @@ class DevicesTest {
         gateway.configure("port = 51823\n");
 
         assertTrue(
-                assertThrows(RefusedException.class, () -> api().add(named("laptop")))
+                assertThrows(
+                                RefusedException.class,
+                                () -> api().call(Routes.ADD_DEVICE, named("laptop")))
                         .getMessage()
                         .contains("UDP 51823 is in use by Warren's own `port`"));
     }
@@ -339,7 +350,7 @@ class DevicesTest {
     @Test
     void devicesYieldTheirPortToTheNodesOwnTunnel() throws IOException {
         String before = tunnel().render();
-        api().add(named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
         gateway.host().tunnel().takePort();
         gateway.configure("port = 51823\n");
         agents.pass(Duration.ofSeconds(5));
@@ -364,23 +375,24 @@ class DevicesTest {
     @Test
     void removingTheLastDeviceLeavesNothing() throws IOException {
         String before = everything();
-        api().add(named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
         assertRefusedWithoutChange(
-                "no device with that name", () -> api().remove(new DeviceRef("phone")));
+                "no device with that name",
+                () -> api().call(Routes.REMOVE_DEVICE, new DeviceRef("phone")));
         assertRefusedWithoutChange(
                 "gateway of 1 device", () -> gateway.daemon().leave(new LeaveRequest(false)));
 
-        api().remove(new DeviceRef("LAPTOP"));
+        api().call(Routes.REMOVE_DEVICE, new DeviceRef("LAPTOP"));
 
         assertEquals(before, everything());
     }
 
     @Test
     void keysAndAddressesSurviveRotationsARebootAndALostAddressFile() throws IOException {
-        NewDevice added = api().add(named("laptop"));
+        NewDevice added = api().call(Routes.ADD_DEVICE, named("laptop"));
         String peers = tunnel().render();
-        gateway.daemon().node().rotateKey();
-        gateway.daemon().node().rotate();
+        gateway.daemon().call(Routes.ROTATE_KEY);
+        gateway.daemon().call(Routes.ROTATE_SECRET);
         agents.pass(Duration.ofSeconds(30));
 
         gateway.powerOff();
@@ -390,7 +402,9 @@ class DevicesTest {
 
         assertEquals(field(added, "PublicKey"), tunnel().publicKey().toBase64());
         assertEquals(peers, tunnel().render());
-        assertNotEquals(added.device().address(), api().add(named("phone")).device().address());
+        assertNotEquals(
+                added.device().address(),
+                api().call(Routes.ADD_DEVICE, named("phone")).device().address());
     }
 
     private Endpoint connectFrom(String address) {
@@ -412,7 +426,7 @@ class DevicesTest {
 
     @Test
     void afterARebootTheGatewayContactsTheLastEndpointUntilTheDeviceAnswers() throws IOException {
-        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
         assertFalse(startsHandshakes());
         connectFrom("198.51.100.7");
         Endpoint last = connectFrom("2001:db8::7");
@@ -424,60 +438,61 @@ class DevicesTest {
         Endpoint moved = connectFrom("198.51.100.8");
         assertEquals(moved, tunnel().endpoint(PublicKey.ofBase64(KEY)));
         assertFalse(startsHandshakes());
-        api().remove(new DeviceRef("laptop"));
+        api().call(Routes.REMOVE_DEVICE, new DeviceRef("laptop"));
         assertFalse(Files.exists(gateway.file("device-endpoints")));
     }
 
     @Test
     void theGatewayGivesUpOnASilentDeviceAndWhyNamesTheRestart() throws IOException {
-        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
         Endpoint last = connectFrom("198.51.100.7");
 
         reboot();
         agents.pass(Duration.ofMinutes(4));
 
         assertFalse(startsHandshakes());
-        String verdict = gateway.daemon().node().why(new WhyRequest(null, "laptop")).verdict();
+        String verdict =
+                gateway.daemon().call(Routes.WHY, new WhyRequest(null, "laptop")).verdict();
         assertTrue(verdict.contains("restarted; it last connected from " + last), verdict);
     }
 
     @Test
     void whyNamesAPathThatPassesOnlySmallPacketsToADevice() throws IOException {
-        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
         connectFrom("198.51.100.7");
-        var node = gateway.daemon().node();
-        assertTrue(node.why(new WhyRequest(null, "laptop")).good());
+        Daemon node = gateway.daemon();
+        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).good());
 
         agents.network().filterTunnels(1200);
 
         for (WhyRequest request :
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
-            String verdict = node.why(request).verdict();
+            String verdict = node.call(Routes.WHY, request).verdict();
             assertTrue(verdict.contains("answers small pings, but none of 1280 bytes"), verdict);
         }
     }
 
     @Test
     void whyNamesHeavyLossOnThePathToADevice() throws IOException {
-        api().add(new DeviceRequest("laptop", null, KEY, null, false, null));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
         connectFrom("198.51.100.7");
-        var node = gateway.daemon().node();
+        Daemon node = gateway.daemon();
         gateway.host().losePings(20);
-        assertTrue(node.why(new WhyRequest(null, "laptop")).good());
+        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).good());
 
         gateway.host().losePings(70);
 
         for (WhyRequest request :
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
-            String verdict = node.why(request).verdict();
+            String verdict = node.call(Routes.WHY, request).verdict();
             assertTrue(verdict.contains("answers only 6 of 20 pings"), verdict);
         }
     }
 
     @Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
-        api().add(new DeviceRequest("short", null, null, null, false, 60L));
-        api().add(new DeviceRequest("long", null, null, null, false, 600L));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("short", null, null, null, false, 60L));
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("long", null, null, null, false, 600L));
         agents.pass(Duration.ofSeconds(58));
         assertEquals(List.of("long", "short"), names());
         agents.pass(Duration.ofSeconds(4));
@@ -494,7 +509,7 @@ class DevicesTest {
 
     @Test
     void aDamagedFileDisconnectsDevicesAndIsKept() throws IOException {
-        NewDevice added = api().add(named("laptop"));
+        NewDevice added = api().call(Routes.ADD_DEVICE, named("laptop"));
         gateway.daemon().close();
         String backup = Files.readString(gateway.file("devices.json"));
         Files.writeString(gateway.file("devices.json"), "{}");
@@ -502,7 +517,7 @@ class DevicesTest {
 
         assertTrue(problems().contains("devices.json is damaged"), problems());
         assertFalse(gateway.rawText().contains("wrdev"));
-        assertThrows(IOException.class, () -> api().add(named("phone")));
+        assertThrows(IOException.class, () -> api().call(Routes.ADD_DEVICE, named("phone")));
         assertEquals("{}", Files.readString(gateway.file("devices.json")));
 
         Files.writeString(gateway.file("devices.json"), backup);
@@ -514,7 +529,7 @@ class DevicesTest {
     /// An older release's `leave` keeps the file.
     @Test
     void theDevicesOfAnEarlierNodeAreIgnored() throws IOException {
-        api().add(named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
         String left = Files.readString(gateway.file("devices.json"));
         gateway.daemon().leave(new LeaveRequest(true));
         assertFalse(Files.exists(gateway.file("devices.json")));
@@ -528,12 +543,14 @@ class DevicesTest {
 
     @Test
     void removalDisconnectsEvenIfItCannotBeSaved() throws IOException {
-        api().add(named("laptop"));
-        api().add(named("phone"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("phone"));
         Path obstacle = Files.createDirectories(gateway.file("devices.json.new/full"));
 
         String message =
-                assertThrows(IOException.class, () -> api().remove(new DeviceRef("phone")))
+                assertThrows(
+                                IOException.class,
+                                () -> api().call(Routes.REMOVE_DEVICE, new DeviceRef("phone")))
                         .getMessage();
         assertTrue(message.contains("would return after a restart"), message);
         assertEquals(1, tunnel().state().peers().size());
@@ -545,21 +562,24 @@ class DevicesTest {
 
     @Test
     void allDevicesAreDisconnectedIfAPeerCannotBeRemoved() throws IOException {
-        api().add(named("laptop"));
-        api().add(named("phone"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("phone"));
         tunnel().setBroken(true);
         gateway.host().filter().refuse("no nft");
 
-        api().remove(new DeviceRef("phone"));
+        api().call(Routes.REMOVE_DEVICE, new DeviceRef("phone"));
 
         assertNull(gateway.host().kernel().link("wrdev"));
     }
 
     @Test
     void aDeviceExpiresWhilePassesFail() throws IOException {
-        api().add(named("laptop"));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
         DeviceStatus guest =
-                api().add(new DeviceRequest("guest", null, null, null, false, 5L)).device();
+                api().call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest("guest", null, null, null, false, 5L))
+                        .device();
         assertTrue(gateway.rawText().contains(guest.address() + " until " + guest.expires()));
         gateway.host().filter().refuse("no nft");
 
@@ -570,18 +590,25 @@ class DevicesTest {
 
     @Test
     void aNameDoesNotKeepItsNetworkAfterAnUnsavedRemoval() throws IOException {
-        api().add(named("laptop"));
-        api().add(new DeviceRequest("guest", "10.100.200.0/24", null, null, false, null));
+        api().call(Routes.ADD_DEVICE, named("laptop"));
+        api().call(
+                        Routes.ADD_DEVICE,
+                        new DeviceRequest("guest", "10.100.200.0/24", null, null, false, null));
         Path obstacle = Files.createDirectories(gateway.file("devices.json.new/full"));
-        assertThrows(IOException.class, () -> api().remove(new DeviceRef("guest")));
+        assertThrows(
+                IOException.class, () -> api().call(Routes.REMOVE_DEVICE, new DeviceRef("guest")));
         Files.delete(obstacle);
 
-        assertFalse(api().add(named("guest")).device().address().startsWith("10.100.200."));
+        assertFalse(
+                api().call(Routes.ADD_DEVICE, named("guest"))
+                        .device()
+                        .address()
+                        .startsWith("10.100.200."));
     }
 
     @Test
     void aLaterContainerWithItsNameIsReported() throws IOException {
-        api().add(named("third"));
+        api().call(Routes.ADD_DEVICE, named("third"));
         agents.join("third", db).attach();
         agents.pass(Duration.ofSeconds(15));
 
@@ -590,7 +617,7 @@ class DevicesTest {
 
     @Test
     void aDeviceWhoseAddressIsUsedElsewhereIsDisconnected() throws IOException {
-        String address = api().add(named("laptop")).device().address();
+        String address = api().call(Routes.ADD_DEVICE, named("laptop")).device().address();
         gateway.daemon().close();
         Path file = gateway.file("devices.json");
         Files.writeString(file, Files.readString(file).replace(address, db.container().toString()));
@@ -606,14 +633,18 @@ class DevicesTest {
     void dnsIsRefusedWithoutNat() throws IOException {
         gateway.host().filter().lack(NftFeature.MASQUERADE);
 
-        assertRefusedWithoutChange("--no-dns", () -> api().add(named("laptop")));
+        assertRefusedWithoutChange(
+                "--no-dns", () -> api().call(Routes.ADD_DEVICE, named("laptop")));
     }
 
     @Test
     void aDeviceResolvesOnlyItsNetworkAndOnlyToIpv4() throws IOException {
-        gateway.daemon().node().networks().create(new NetworkRequest("back", null, false));
-        NewDevice laptop = api().add(named("laptop"));
-        NewDevice guest = api().add(new DeviceRequest("guest", "back", null, null, false, null));
+        gateway.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false));
+        NewDevice laptop = api().call(Routes.ADD_DEVICE, named("laptop"));
+        NewDevice guest =
+                api().call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest("guest", "back", null, null, false, null));
 
         assertTrue(
                 resolve(laptop, "other.warren.internal", "A").contains(db.container().toString()));
@@ -628,9 +659,9 @@ class DevicesTest {
                 RefusedException.class,
                 () ->
                         gateway.daemon()
-                                .node()
-                                .networks()
-                                .remove(new NetworkRequest("back", null, false)));
+                                .call(
+                                        Routes.REMOVE_NETWORK,
+                                        new NetworkRequest("back", null, false)));
     }
 
     private String resolve(NewDevice client, String name, String type) {
@@ -650,11 +681,12 @@ class DevicesTest {
     void aNodeHoldsAThousandDevices() throws IOException {
         NewDevice last = null;
         for (int i = 0; i < Devices.MAX; i++) {
-            last = api().add(named("laptop-" + (1000 + i)));
+            last = api().call(Routes.ADD_DEVICE, named("laptop-" + (1000 + i)));
         }
         agents.pass(Duration.ofSeconds(30));
 
-        assertRefusedWithoutChange("the most it can have", () -> api().add(named("more")));
+        assertRefusedWithoutChange(
+                "the most it can have", () -> api().call(Routes.ADD_DEVICE, named("more")));
         assertEquals(Devices.MAX, tunnel().state().peers().size());
         assertTrue(db.resolve(last.device().name()).contains(last.device().address()));
         assertEquals("[]", problems());

@@ -33,6 +33,7 @@ import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 
 /// Three whole agents in memory that diagnose connectivity between each other.
 @ExtendWith(FastCurves.class)
@@ -65,7 +66,7 @@ class DiagnosticsTest {
     }
 
     private static Explanation why(Agents.Agent agent, String from, String to) throws IOException {
-        return agent.daemon().node().why(new WhyRequest(from, to));
+        return agent.daemon().call(Routes.WHY, new WhyRequest(from, to));
     }
 
     @Test
@@ -73,7 +74,7 @@ class DiagnosticsTest {
         String idA = a.daemon().status().node().id();
         String idB = b.daemon().status().node().id();
         MatrixRequest request = new MatrixRequest(List.of(idA, "unknown"), List.of(idB));
-        List<MatrixRow> rows = c.daemon().node().matrix(request);
+        List<MatrixRow> rows = c.daemon().call(Routes.MATRIX, request);
         assertEquals(List.of(idA), rows.stream().map(MatrixRow::id).toList());
         assertEquals(
                 List.of(idB), rows.getFirst().cells().stream().map(MatrixRow.Cell::id).toList());
@@ -82,11 +83,11 @@ class DiagnosticsTest {
         agents.network()
                 .connect((from, to) -> !Set.of(a.host(), b.host()).equals(Set.of(from, to)));
         agents.pass(Duration.ofSeconds(30));
-        assertTrue(c.daemon().node().matrix(request).getFirst().cells().getFirst().down());
-        assertEquals(List.of(), b.daemon().node().matrix(request));
+        assertTrue(c.daemon().call(Routes.MATRIX, request).getFirst().cells().getFirst().down());
+        assertEquals(List.of(), b.daemon().call(Routes.MATRIX, request));
 
         MatrixRequest tooLarge = new MatrixRequest(Collections.nCopies(17, idA), List.of());
-        assertThrows(RefusedException.class, () -> c.daemon().node().matrix(tooLarge));
+        assertThrows(RefusedException.class, () -> c.daemon().call(Routes.MATRIX, tooLarge));
     }
 
     @Test
@@ -123,9 +124,10 @@ class DiagnosticsTest {
     void repeatingAnEvictionSparesANodeThatDiffersInCase() throws IOException {
         agents.join("B", a);
         agents.pass(Duration.ofSeconds(5));
-        assertEquals("B", a.daemon().node().evict(new NodeRequest("B")).name());
+        assertEquals("B", a.daemon().call(Routes.EVICT, new NodeRequest("B")).name());
         agents.pass(Duration.ofSeconds(5));
-        assertThrows(RefusedException.class, () -> a.daemon().node().evict(new NodeRequest("B")));
+        assertThrows(
+                RefusedException.class, () -> a.daemon().call(Routes.EVICT, new NodeRequest("B")));
     }
 
     @Test
@@ -135,8 +137,9 @@ class DiagnosticsTest {
         assertTrue(container.good(), container::toString);
         assertTrue(container.verdict().startsWith("a reaches " + b.container() + " on b"));
         assertThrows(RefusedException.class, () -> why(a, null, "nobody"));
-        assertTrue(a.daemon().node().doctor().good(), a.daemon().node().doctor()::toString);
-        assertEquals(5, a.daemon().node().ping(new NodeRequest("b")).hops().getFirst().sent());
+        assertTrue(a.daemon().call(Routes.DOCTOR).good(), a.daemon().call(Routes.DOCTOR)::toString);
+        assertEquals(
+                5, a.daemon().call(Routes.PING, new NodeRequest("b")).hops().getFirst().sent());
     }
 
     @Test
@@ -156,10 +159,10 @@ class DiagnosticsTest {
     @Test
     void doctorAndStatusNameMissingKernelFeatures() throws IOException {
         a.host().filter().lack(NftFeature.NAMED_COUNTERS);
-        Explanation minor = a.daemon().node().doctor();
+        Explanation minor = a.daemon().call(Routes.DOCTOR);
         assertTrue(minor.good() && minor.toString().contains("CONFIG_NFT_OBJREF"), minor::toString);
         a.host().filter().lack(NftFeature.MASQUERADE);
-        assertTrue(a.daemon().node().doctor().verdict().contains("CONFIG_NFT_MASQ"));
+        assertTrue(a.daemon().call(Routes.DOCTOR).verdict().contains("CONFIG_NFT_MASQ"));
         assertEquals("nat-unavailable", a.daemon().status().findings().getFirst().code());
     }
 
@@ -208,7 +211,7 @@ class DiagnosticsTest {
         agents.network().connect((from, to) -> from != b.host() && to != b.host());
         b.daemon().leave(new LeaveRequest(true));
         agents.unite();
-        b.daemon().join(new JoinRequest(a.daemon().node().token().token(), "b", List.of()));
+        b.daemon().join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of()));
         agents.pass(Duration.ofSeconds(40));
         String handle = old.substring(0, 8);
         for (Agents.Agent each : agents.all()) {
@@ -224,7 +227,7 @@ class DiagnosticsTest {
                 assertTrue(found.getFirst().remedy().contains("`warren forget " + handle + "`"));
             }
         }
-        a.daemon().node().forget(new NodeRequest(handle));
+        a.daemon().call(Routes.FORGET, new NodeRequest(handle));
         agents.pass(Duration.ofSeconds(10));
         assertEquals(List.of(), c.daemon().status().findings());
     }
@@ -239,7 +242,7 @@ class DiagnosticsTest {
 
     @Test
     void remembersEvictedNodes() throws IOException {
-        a.daemon().node().evict(new NodeRequest("b"));
+        a.daemon().call(Routes.EVICT, new NodeRequest("b"));
         agents.pass(Duration.ofSeconds(5));
         String verdict = why(c, null, "b").verdict();
         assertTrue(verdict.startsWith("b was evicted from the cluster"), verdict);

@@ -29,6 +29,7 @@ import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
 import warren.control.Step;
+import warren.control.api.Routes;
 import warren.net.WebSocketUrl;
 import warren.websocket.SelfSigned;
 import warren.websocket.ServerCertificate;
@@ -57,9 +58,7 @@ class EntryPointTest {
 
     private static String invitation(Agent issuer) throws IOException {
         return issuer.daemon()
-                .node()
-                .invitations()
-                .create(new InviteRequest(null, null))
+                .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                 .invitation();
     }
 
@@ -214,7 +213,7 @@ class EntryPointTest {
         configure("websocket = 443\n" + setting);
         assertEquals(
                 List.of(state),
-                entry.daemon().node().doctor().steps().stream()
+                entry.daemon().call(Routes.DOCTOR).steps().stream()
                         .filter(it -> it.about().equals("entry point"))
                         .map(Step::state)
                         .toList());

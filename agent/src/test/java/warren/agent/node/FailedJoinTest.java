@@ -21,6 +21,7 @@ import warren.cluster.node.FastCurves;
 import warren.control.JoinRequest;
 import warren.control.PeerStatus;
 import warren.control.Status;
+import warren.control.api.Routes;
 
 /// If a join fails, there is no node afterwards, and no second one after the next attempt. With
 /// machines in memory and real files.
@@ -41,7 +42,7 @@ class FailedJoinTest {
         member = agents.init("member");
         late = agents.new Agent("late");
         untouched = late.text();
-        join = new JoinRequest(member.daemon().node().token().token(), "late", List.of());
+        join = new JoinRequest(member.daemon().call(Routes.TOKEN).token(), "late", List.of());
     }
 
     @AfterEach
@@ -63,7 +64,7 @@ class FailedJoinTest {
 
     /// The states in which the member sees others.
     private List<String> seen() throws IOException {
-        return member.daemon().node().peers().stream().map(PeerStatus::state).toList();
+        return member.daemon().call(Routes.PEERS).stream().map(PeerStatus::state).toList();
     }
 
     @ParameterizedTest

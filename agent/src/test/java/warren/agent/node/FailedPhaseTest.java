@@ -25,6 +25,7 @@ import warren.cluster.node.FastCurves;
 import warren.control.DeviceRequest;
 import warren.control.NodeRequest;
 import warren.control.TrustRequest;
+import warren.control.api.Routes;
 
 /// Fails each phase of a pass in turn, while the map withdraws a permission. Nothing forbidden
 /// may pass at any moment, and the node must recover once the fault ends. `FastPathStepTest`
@@ -57,9 +58,10 @@ class FailedPhaseTest {
         a = agents.init("a");
         b = agents.join("b", a);
         c = agents.join("c", a);
-        a.daemon().node().trust(new TrustRequest(LAN, false));
-        b.daemon().node().trust(new TrustRequest(LAN, false));
-        a.daemon().node().devices().add(new DeviceRequest("phone", null, null, null, false, null));
+        a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
+        b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
+        a.daemon()
+                .call(Routes.ADD_DEVICE, new DeviceRequest("phone", null, null, null, false, null));
         db = MemoryContainer.start(a, "db", null, "web");
         web = MemoryContainer.start(b, "web", null, null);
         pass(15);
@@ -97,7 +99,7 @@ class FailedPhaseTest {
         b.powerOff();
         pass(30);
         a.host().stall("reconcile", true); // so that a single pass sees the whole change
-        c.daemon().node().forget(new NodeRequest("b"));
+        c.daemon().call(Routes.FORGET, new NodeRequest("b"));
         MemoryContainer guest = MemoryContainer.start(c, "guest", web.address(), null);
         pass(2);
         Set<Boolean> reached = new HashSet<>();
@@ -119,7 +121,7 @@ class FailedPhaseTest {
     @EnumSource
     void plaintextStopsWhicheverLaterPhaseFails(Phase phase) throws IOException {
         setFailing(phase, true);
-        b.daemon().node().trust(new TrustRequest(LAN, true));
+        b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, true));
         pass(3);
         assertEquals(phase == Phase.STOP_VXLAN, sendsPlaintext());
         assertEquals(

@@ -18,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.store.StateSamples;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceStatus;
+import warren.control.api.Routes;
 import warren.net.WebSocketUrl;
 
 /// An agent starts from the state that 44c7da73 wrote, and uses the files that 110ed4d3 lacks.
@@ -41,7 +42,7 @@ final class FrozenGatewayTest {
 
     @Test
     void listsTheSameDevices() throws IOException {
-        List<DeviceStatus> devices = agent.daemon().node().devices().list();
+        List<DeviceStatus> devices = agent.daemon().call(Routes.DEVICES);
         assertEquals(2, devices.size());
         for (int i = 0; i < devices.size(); i++) {
             JsonNode device = JsonMapper.shared().readTree(devices.get(i).json());
@@ -59,7 +60,7 @@ final class FrozenGatewayTest {
     void keepsItsCertificate() throws IOException {
         assertEquals(
                 WebSocketUrl.parse(reported("/entryPoint")).fingerprint(),
-                WebSocketUrl.parse(agent.daemon().node().webSocket().url()).fingerprint());
+                WebSocketUrl.parse(agent.daemon().call(Routes.WEBSOCKET).url()).fingerprint());
     }
 
     private static String reported(String pointer) {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
-import warren.agent.api.NodeApi;
 import warren.agent.container.Containers;
 import warren.agent.container.FakeAttacher;
 import warren.agent.container.Lease;
@@ -26,6 +25,7 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.store.StateSamples;
 import warren.control.Message;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// An agent starts from the state that 110ed4d3 wrote, and uses the files that 3e15212 lacks.
@@ -54,12 +54,13 @@ final class FrozenNodeTest {
     void reportsWhatTheEarlierReleaseReported() throws IOException {
         agent.configure("secret-rotation = 90d\n");
         agents.pass(Duration.ofSeconds(1));
-        NodeApi node = agent.daemon().node();
+        Daemon node = agent.daemon();
 
-        assertEquals(reported("/invitations/0"), json(node.invitations().list().getFirst()));
-        assertEquals(reported("/networks/networks"), json(node.networks().list()).get("networks"));
+        assertEquals(reported("/invitations/0"), json(node.call(Routes.INVITATIONS).getFirst()));
+        assertEquals(
+                reported("/networks/networks"), json(node.call(Routes.NETWORKS)).get("networks"));
         assertAged("/key/ageSeconds", agent.key().ageSeconds());
-        assertAged("/secret/schedule/ageSeconds", node.secret().schedule().ageSeconds());
+        assertAged("/secret/schedule/ageSeconds", node.call(Routes.SECRET).schedule().ageSeconds());
         assertTrue(files.isOverlapAllowed());
     }
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
-import warren.agent.api.InvitationApi;
 import warren.agent.invitation.Redeemer;
 import warren.agent.member.JoinAddress;
 import warren.agent.store.StateDirectory;
@@ -46,6 +45,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Status;
+import warren.control.api.Routes;
 
 /// Invitations on in-memory machines with real state files.
 @ExtendWith(FastCurves.class)
@@ -88,14 +88,14 @@ final class InvitationsTest {
                                 invitation.expires(),
                                 2,
                                 List.of(one, two))),
-                api().list());
+                api().call(Routes.INVITATIONS));
         assertFalse(Files.exists(directory.resolve("first/pending-join")));
         assertFalse(Files.exists(directory.resolve("third/pending-join")));
     }
 
     @Test
     void concurrentRedemptionsGetOneGrant() throws Exception {
-        InvitationIssuer invitations = issuer.daemon().running().components().invitations;
+        InvitationIssuer invitations = issuer.daemon().running().components().joins.invitations;
         try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
             for (int round = 0; round < 50; round++) {
                 InvitationId id = InvitationId.parse(invite(1).id());
@@ -127,13 +127,15 @@ final class InvitationsTest {
         first.attach();
         issuer.attach();
         agents.settle();
-        assertEquals(1, issuer.daemon().node().peers().size());
+        assertEquals(1, issuer.daemon().call(Routes.PEERS).size());
     }
 
     @Test
     void revocationAlsoStopsARetry() throws Exception {
         NewInvitation invitation = redeemWithoutJoining();
-        assertEquals("revoked", api().revoke(new RevokeRequest(invitation.id())).state());
+        assertEquals(
+                "revoked",
+                api().call(Routes.REVOKE_INVITATION, new RevokeRequest(invitation.id())).state());
         issuer.restart();
         assertDenied("was revoked", first, invitation);
         assertDenied("was revoked", second, invitation);
@@ -146,7 +148,7 @@ final class InvitationsTest {
         assertDenied("has expired", first, invitation);
         issuer.host().setClock(Duration.ofDays(31).toSeconds());
         assertDenied("no longer has a record", first, invitation);
-        assertEquals(List.of(), api().list());
+        assertEquals(List.of(), api().call(Routes.INVITATIONS));
     }
 
     @Test
@@ -172,11 +174,11 @@ final class InvitationsTest {
     void survivesMoreRotationsThanSecretsAreKept() throws Exception {
         NewInvitation invitation = invite(1);
         for (int i = 0; i < 5; i++) {
-            issuer.daemon().node().rotate();
+            issuer.daemon().call(Routes.ROTATE_SECRET);
             agents.pass(Duration.ofSeconds(10));
         }
         join(first, invitation);
-        assertEquals(6, first.daemon().node().secret().epoch());
+        assertEquals(6, first.daemon().call(Routes.SECRET).epoch());
     }
 
     @Test
@@ -185,7 +187,7 @@ final class InvitationsTest {
         join(first, invitation);
         join(second, invitation);
         agents.pass(Duration.ofSeconds(10));
-        second.daemon().node().evict(new NodeRequest("first"));
+        second.daemon().call(Routes.EVICT, new NodeRequest("first"));
         agents.pass(Duration.ofSeconds(10));
         first.daemon().leave(new LeaveRequest(true));
         NewInvitation later = invite(1);
@@ -200,7 +202,9 @@ final class InvitationsTest {
         NewInvitation invitation = invite(1);
         Path obstacle = Files.createDirectories(directory.resolve("issuer/invitations.new/x"));
         assertTrue(refusal("cannot save", first, invitation).retryable());
-        assertThrows(IOException.class, () -> api().revoke(new RevokeRequest(invitation.id())));
+        assertThrows(
+                IOException.class,
+                () -> api().call(Routes.REVOKE_INVITATION, new RevokeRequest(invitation.id())));
         Files.delete(obstacle);
         join(second, invitation);
 
@@ -242,7 +246,7 @@ final class InvitationsTest {
     void joiningAgainSucceedsOnlyInTheSameCluster() throws Exception {
         NewInvitation invitation = invite(2);
         assertEquals(join(first, invitation).withAlreadyMember(), join(first, invitation));
-        assertEquals("open", api().list().getFirst().state());
+        assertEquals("open", api().call(Routes.INVITATIONS).getFirst().state());
         assertFalse(refusal("is a node of cluster", agents.init("other"), invitation).retryable());
     }
 
@@ -254,12 +258,17 @@ final class InvitationsTest {
                         new InviteRequest(Long.MAX_VALUE, 1),
                         new InviteRequest(1L, 0),
                         new InviteRequest(1L, 1001))) {
-            assertThrows(RefusedException.class, () -> api().create(request));
+            assertThrows(
+                    RefusedException.class, () -> api().call(Routes.CREATE_INVITATION, request));
         }
-        assertThrows(RefusedException.class, () -> api().revoke(new RevokeRequest("0".repeat(16))));
+        assertThrows(
+                RefusedException.class,
+                () -> api().call(Routes.REVOKE_INVITATION, new RevokeRequest("0".repeat(16))));
         String text = invite(1).invitation();
         var error =
-                assertThrows(RefusedException.class, () -> api().revoke(new RevokeRequest(text)));
+                assertThrows(
+                        RefusedException.class,
+                        () -> api().call(Routes.REVOKE_INVITATION, new RevokeRequest(text)));
         assertFalse(error.getMessage().contains(text));
     }
 
@@ -270,17 +279,17 @@ final class InvitationsTest {
             last = invite(1).id();
         }
         assertThrows(RefusedException.class, () -> invite(1));
-        api().revoke(new RevokeRequest(last));
+        api().call(Routes.REVOKE_INVITATION, new RevokeRequest(last));
         invite(1);
         assertEquals(
                 Collections.nCopies(1000, "open"),
-                api().list().stream().map(InvitationStatus::state).toList());
+                api().call(Routes.INVITATIONS).stream().map(InvitationStatus::state).toList());
     }
 
     @Test
     void aRedemptionDuringStartupSeesTheSavedEvictions() throws Exception {
         join(second, invite(1));
-        issuer.daemon().node().evict(new NodeRequest("second"));
+        issuer.daemon().call(Routes.EVICT, new NodeRequest("second"));
         Invitation invitation = Invitation.parse(invite(1).invitation());
         Redeemer redeemer =
                 new Redeemer(
@@ -290,7 +299,7 @@ final class InvitationsTest {
                 .onListen(
                         () -> assertDoesNotThrow(() -> redeemer.redeem(seeds, _ -> "", _ -> null)));
         issuer.restart();
-        assertEquals("used", api().list().getLast().state());
+        assertEquals("used", api().call(Routes.INVITATIONS).getLast().state());
     }
 
     private NewInvitation redeemWithoutJoining() throws IOException {
@@ -301,12 +310,12 @@ final class InvitationsTest {
         return invitation;
     }
 
-    private InvitationApi api() throws IOException {
-        return issuer.daemon().node().invitations();
+    private Daemon api() throws IOException {
+        return issuer.daemon();
     }
 
     private NewInvitation invite(int uses) throws IOException {
-        return api().create(new InviteRequest(120L, uses));
+        return api().call(Routes.CREATE_INVITATION, new InviteRequest(120L, uses));
     }
 
     private static Membership join(Agents.Agent agent, NewInvitation invitation)

@@ -23,6 +23,7 @@ import warren.control.JoinRequest;
 import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 
 /// `warren join` on a node that already belongs to that cluster.
 @ExtendWith(FastCurves.class)
@@ -59,13 +60,13 @@ final class JoinOnMemberTest {
         moveBoth();
         assertEquals(member, join(invite(), null));
         assertConnected();
-        assertEquals("open", a.daemon().node().invitations().list().getLast().state());
+        assertEquals("open", a.daemon().call(Routes.INVITATIONS).getLast().state());
     }
 
     @Test
     void reconnectsAtTheTokensAddress() throws IOException {
         moveBoth();
-        assertEquals(member, join(a.daemon().node().token().token(), null));
+        assertEquals(member, join(a.daemon().call(Routes.TOKEN).token(), null));
         assertConnected();
     }
 
@@ -81,17 +82,17 @@ final class JoinOnMemberTest {
     @Test
     void catchesUpWithRotationsWhileReconnecting() throws IOException {
         moveBoth();
-        a.daemon().node().rotate();
+        a.daemon().call(Routes.ROTATE_SECRET);
         join(invite(), null);
         assertConnected();
-        assertEquals(2, b.daemon().node().secret().epoch());
+        assertEquals(2, b.daemon().call(Routes.SECRET).epoch());
     }
 
     @Test
     void failsIfTheNodeIsTooOutdatedToReconnect() throws IOException {
         moveBoth();
         for (int i = 0; i < 4; i++) {
-            a.daemon().node().rotate();
+            a.daemon().call(Routes.ROTATE_SECRET);
         }
         assertFalse(refusal("this node missed too many", request(invite(), null)).retryable());
     }
@@ -123,14 +124,14 @@ final class JoinOnMemberTest {
 
     @Test
     void stillRefusesATokenIfThereIsNothingToReconnect() throws IOException {
-        refusal("is a node of cluster", request(a.daemon().node().token().token(), null));
+        refusal("is a node of cluster", request(a.daemon().call(Routes.TOKEN).token(), null));
     }
 
     @Test
     void stillRefusesATokenThatReachesOnlyConnectedPeers() throws IOException {
         agents.join("c", a);
         agents.pass(Duration.ofSeconds(5));
-        String token = a.daemon().node().token().token();
+        String token = a.daemon().call(Routes.TOKEN).token();
         a.powerOff();
         agents.pass(Duration.ofMinutes(1));
         refusal("is a node of cluster", request(token, null));
@@ -138,7 +139,7 @@ final class JoinOnMemberTest {
 
     @Test
     void doesNotDialItsOwnAddressInAToken() throws IOException {
-        String token = a.daemon().node().token().token();
+        String token = a.daemon().call(Routes.TOKEN).token();
         a.powerOff();
         agents.pass(Duration.ofMinutes(1));
         String error = refusal("cannot reconnect", request(token, null)).error();
@@ -161,19 +162,21 @@ final class JoinOnMemberTest {
         a = agents.new Agent("a");
         b = agents.new Agent("b");
         agents.pass(Duration.ofMinutes(1));
-        assertEquals(1, b.daemon().node().secret().alive());
+        assertEquals(1, b.daemon().call(Routes.SECRET).alive());
     }
 
     private void assertConnected() throws IOException {
         agents.pass(Duration.ofSeconds(20));
         for (Agents.Agent agent : List.of(a, b)) {
-            assertEquals(2, agent.daemon().node().secret().alive(), agent::name);
+            assertEquals(2, agent.daemon().call(Routes.SECRET).alive(), agent::name);
             assertEquals(List.of(), agent.daemon().status().problems(), agent::name);
         }
     }
 
     private String invite() throws IOException {
-        return a.daemon().node().invitations().create(new InviteRequest(null, null)).invitation();
+        return a.daemon()
+                .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                .invitation();
     }
 
     private static JoinRequest request(String token, @Nullable String via) {

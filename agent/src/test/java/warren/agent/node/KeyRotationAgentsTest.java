@@ -31,6 +31,7 @@ import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.NodeRequest;
+import warren.control.api.Routes;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
@@ -72,7 +73,7 @@ class KeyRotationAgentsTest {
     private void rotate(Agents.Agent... some) throws IOException {
         List<String> before = new ArrayList<>();
         for (Agents.Agent each : some) {
-            before.add(each.daemon().node().rotateKey().publicKey());
+            before.add(each.daemon().call(Routes.ROTATE_KEY).publicKey());
         }
         agents.pass(SECOND);
         for (Agents.Agent each : some) {
@@ -125,7 +126,7 @@ class KeyRotationAgentsTest {
     @Test
     void waitsAMinuteForAPeerWhoseTunnelRunsWithoutItsAgent() throws IOException {
         c.kill();
-        String before = a.daemon().node().rotateKey().publicKey();
+        String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
         for (int keepalive = 0; keepalive < 2; keepalive++) {
             receiveFromC(1);
             agents.pass(Duration.ofSeconds(24));
@@ -155,7 +156,7 @@ class KeyRotationAgentsTest {
     @Test
     void aRequestEndsALongWaitAtOnce() throws IOException {
         String before = blockScheduledRotation();
-        a.daemon().node().rotateKey();
+        a.daemon().call(Routes.ROTATE_KEY);
         receiveFromC(3);
         assertNotEquals(before, a.key().publicKey());
     }
@@ -208,7 +209,7 @@ class KeyRotationAgentsTest {
     @Test
     void waitsForAMemberWithoutTheCapabilityUntilItIsForgotten() throws IOException {
         replaceCWithAnOldRelease();
-        String before = a.daemon().node().rotateKey().publicKey();
+        String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
         a.restart();
         agents.pass(Duration.ofMinutes(3));
         assertEquals(before, a.key().publicKey());
@@ -219,7 +220,7 @@ class KeyRotationAgentsTest {
         a.host().setClock(32 * DAY);
         assertTrue(isOverdue());
 
-        a.daemon().node().forget(new NodeRequest("c"));
+        a.daemon().call(Routes.FORGET, new NodeRequest("c"));
         agents.pass(SECOND);
         assertNotEquals(before, a.key().publicKey());
         assertFalse(isOverdue());
@@ -262,7 +263,7 @@ class KeyRotationAgentsTest {
     @Test
     void keyIsNotSavedWhileItCannotBeAnnounced() throws IOException {
         Files.createDirectories(a.file("records.new/obstacle"));
-        a.daemon().node().rotateKey();
+        a.daemon().call(Routes.ROTATE_KEY);
         agents.pass(Duration.ofMinutes(2));
         assertTrue(a.key().waiting().startsWith("cannot save"), a.key().waiting());
         assertConnected();
@@ -270,7 +271,7 @@ class KeyRotationAgentsTest {
 
     @Test
     void oldKeyIsWipedButAHardLinkedBackupIsNot() throws IOException {
-        PrivateKey inMemory = a.daemon().running().components().node.tunnelKey();
+        PrivateKey inMemory = a.daemon().running().components().core.saved().tunnelKey();
         try (InputStream onDisk = Files.newInputStream(a.file(NodeFiles.TUNNEL_KEY))) {
             rotate(a);
             assertArrayEquals(new byte[45], onDisk.readAllBytes());
@@ -287,8 +288,8 @@ class KeyRotationAgentsTest {
     @ValueSource(booleans = {false, true})
     void crashAtAnyMomentCompletesTheRotation(boolean reboot) throws IOException {
         for (int millis = 0; millis < 400; millis += 20) {
-            String before = a.daemon().node().rotateKey().publicKey();
-            b.daemon().node().rotateKey();
+            String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
+            b.daemon().call(Routes.ROTATE_KEY);
             agents.pass(Duration.ofMillis(millis));
             if (reboot) {
                 a.powerOff();
@@ -314,7 +315,7 @@ class KeyRotationAgentsTest {
     })
     void failedWriteDuringTheSwitchDisconnectsNoNode(String file, boolean crash)
             throws IOException {
-        String before = a.daemon().node().rotateKey().publicKey();
+        String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
         for (int millis = 0;
                 millis < 1000 && a.saved().own().wireguardKeys().next() == null;
                 millis++) {

@@ -49,6 +49,7 @@ import warren.control.LeaveRequest;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Status;
+import warren.control.api.Routes;
 import warren.lab.Command;
 import warren.net.IpAddress;
 
@@ -161,7 +162,7 @@ class LostStateTest {
         assertHealthy();
         assertEquals(before, identityAndAddresses());
         if (name.equals("networks")) {
-            assertTrue(a.daemon().node().networks().list().toString().contains("backend"));
+            assertTrue(a.daemon().call(Routes.NETWORKS).toString().contains("backend"));
         } else if (name.equals("flat-overlay")) {
             // Deleting this file is how users enable isolated networks.
             assertEquals(damage != Damage.MISSING, a.saved().cluster().network().flat());
@@ -172,14 +173,17 @@ class LostStateTest {
     private void use(String name) throws IOException {
         switch (name) {
             case "networks" ->
-                    a.daemon().node().networks().create(new NetworkRequest("backend", null, false));
+                    a.daemon()
+                            .call(
+                                    Routes.CREATE_NETWORK,
+                                    new NetworkRequest("backend", null, false));
             case "invitations" ->
-                    a.daemon().node().invitations().create(new InviteRequest(null, null));
+                    a.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
             case "devices.json" ->
                     a.daemon()
-                            .node()
-                            .devices()
-                            .add(new DeviceRequest("laptop", null, null, null, false, null));
+                            .call(
+                                    Routes.ADD_DEVICE,
+                                    new DeviceRequest("laptop", null, null, null, false, null));
             case "rules.json" -> MemoryContainer.start(a, "db", null, "b");
             case "grants" -> {
                 MemoryContainer.start(b, "db", null, "a");
@@ -187,7 +191,7 @@ class LostStateTest {
             }
             case "secret-age" -> a.configure("secret-rotation = 30d\n");
             case "websocket.pem" -> a.configure("websocket = 443\n");
-            case "key-age" -> a.daemon().node().rotateKey();
+            case "key-age" -> a.daemon().call(Routes.ROTATE_KEY);
             default -> {}
         }
         agents.pass(Duration.ofSeconds(2));
@@ -231,8 +235,8 @@ class LostStateTest {
         a.daemon().leave(new LeaveRequest(true));
         assertFalse(a.host().kernel().render().contains("alias warren"), a.rawText());
         agents.pass(Duration.ofSeconds(60));
-        b.daemon().node().forget(new NodeRequest(id));
-        a.daemon().join(new JoinRequest(b.daemon().node().token().token(), "a", List.of()));
+        b.daemon().call(Routes.FORGET, new NodeRequest(id));
+        a.daemon().join(new JoinRequest(b.daemon().call(Routes.TOKEN).token(), "a", List.of()));
         a.host().containers().reset();
         a.attach();
         assertHealthy();
@@ -397,7 +401,7 @@ class LostStateTest {
     private IpAddress attach(String name, String address) throws IOException {
         a.host().containers().add("/run/netns/" + name, name.hashCode());
         var request = new AttachRequest(name, "/run/netns/" + name, address, null);
-        return IpAddress.parse(a.daemon().node().attach(request).address());
+        return IpAddress.parse(a.daemon().call(Routes.ATTACH, request).address());
     }
 
     private void assertHealthy() throws IOException {

@@ -27,6 +27,7 @@ import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.LeaveRequest;
+import warren.control.api.Routes;
 import warren.linux.route.Link;
 
 /// Operations on all containers take a few passes and writes, not one for each container.
@@ -48,7 +49,10 @@ class ManyContainersTest {
         attacher = node.host().containers();
         for (int i = 0; i < COUNT; i++) {
             attacher.add("/run/netns/c" + i, i);
-            node.daemon().node().attach(new AttachRequest("c" + i, "/run/netns/c" + i, null, null));
+            node.daemon()
+                    .call(
+                            Routes.ATTACH,
+                            new AttachRequest("c" + i, "/run/netns/c" + i, null, null));
         }
         attacher.aliveChecks = 0;
         attacher.onUnplug =
@@ -91,7 +95,7 @@ class ManyContainersTest {
         attacher.aliveChecks = 0;
         attacher.onUnplug = () -> {};
         attacher.add("/run/netns/new", COUNT);
-        node.daemon().node().attach(new AttachRequest("new", "/run/netns/new", null, null));
+        node.daemon().call(Routes.ATTACH, new AttachRequest("new", "/run/netns/new", null, null));
         assertEquals(snapshots, node.host().kernel().snapshots());
         assertEquals(0, attacher.aliveChecks);
 
@@ -100,7 +104,7 @@ class ManyContainersTest {
         assertEquals(attached, node.rawText(), "a full pass finds nothing left to do");
 
         attacher.aliveChecks = 0;
-        node.daemon().node().detach(new DetachRequest("new"));
+        node.daemon().call(Routes.DETACH, new DetachRequest("new"));
         assertEquals(0, attacher.aliveChecks);
         assertEquals(before, node.rawText());
     }
@@ -131,7 +135,8 @@ class ManyContainersTest {
         assertFalse(kernel.isIsolated(first));
         attacher.add("/run/netns/new", COUNT);
         String isolated = node.saved().cluster().network().separate().address() + "/24";
-        node.daemon().node().attach(new AttachRequest("new", "/run/netns/new", isolated, null));
+        node.daemon()
+                .call(Routes.ATTACH, new AttachRequest("new", "/run/netns/new", isolated, null));
         assertTrue(kernel.isIsolated(first), "with the first container of an isolated network");
         Link second = kernel.addPort("veth2", bridge);
         agents.pass(Duration.ofMillis(1));
@@ -143,7 +148,7 @@ class ManyContainersTest {
         attacher.add("/run/netns/new", COUNT);
         node.host().filter().refuse("no");
         AttachRequest request = new AttachRequest("new", "/run/netns/new", null, null);
-        assertThrows(IOException.class, () -> node.daemon().node().attach(request));
+        assertThrows(IOException.class, () -> node.daemon().call(Routes.ATTACH, request));
         assertEquals(COUNT, node.daemon().status().containers().size());
     }
 
@@ -152,7 +157,7 @@ class ManyContainersTest {
         node.daemon().running().components().reconciler.passNow();
         attacher.aliveChecks = 0;
         for (int i = 0; i < 20; i++) {
-            node.daemon().running().components().attachments.detachLink("c" + i);
+            node.daemon().running().components().dataPlane.attachments.detachLink("c" + i);
         }
         agents.pass(Duration.ofMillis(200));
         assertEquals(COUNT - 20, node.host().filter().render().lines().count());

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import warren.agent.api.NodeApi;
 import warren.agent.attach.Attachments;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
@@ -20,6 +19,7 @@ import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.DetachRequest;
 import warren.control.ProtectedAttachRequest;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -36,11 +36,12 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
         String netns = "/run/netns/" + name;
         agent.host().containers().add(netns, name.hashCode());
         var request = new AttachRequest(name, netns, Objects.toString(wanted, null));
-        NodeApi api = agent.daemon().node();
+        Daemon api = agent.daemon();
         Attachment attached =
                 rule == null
-                        ? api.attach(request)
-                        : api.attachProtected(new ProtectedAttachRequest(request, rule));
+                        ? api.call(Routes.ATTACH, request)
+                        : api.call(
+                                Routes.ATTACH_PROTECTED, new ProtectedAttachRequest(request, rule));
         return new MemoryContainer(agent, name, name, IpAddress.parse(attached.address()), rule);
     }
 
@@ -48,7 +49,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
     static MemoryContainer startUnnamed(Agent agent, String name, IpAddress wanted, String rule)
             throws IOException {
         String key = "(unnamed) " + name;
-        Attachments attachments = agent.daemon().running().components().attachments;
+        Attachments attachments = agent.daemon().running().components().dataPlane.attachments;
         IpAddress address = attachments.reserve(key, wanted == null ? null : IpPrefix.of(wanted));
         attachments.assign(key, key, rule == null ? null : AccessRule.parse(rule));
         attachments.handOver(key, Path.of("/run/docker/netns", name));
@@ -58,14 +59,14 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
     /// Reports its name as an alias on the network `backend`.
     void announce() throws IOException {
         ContainerNames names = ContainerNames.of("app-" + name, List.of(name), "backend");
-        agent.daemon().running().components().attachments.setNames(Map.of(key, names));
+        agent.daemon().running().components().dataPlane.attachments.setNames(Map.of(key, names));
     }
 
     void stop() throws IOException {
         if (key.equals(name)) {
-            agent.daemon().node().detach(new DetachRequest(name));
+            agent.daemon().call(Routes.DETACH, new DetachRequest(name));
         } else {
-            agent.daemon().running().components().attachments.release(key);
+            agent.daemon().running().components().dataPlane.attachments.release(key);
         }
     }
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
-import warren.agent.api.NodeApi;
 import warren.agent.member.Rejoiner;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
@@ -38,6 +37,7 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
 /// In-memory agents start from the state of a format 1 cluster. Nodes `a` and `b` hold secret 3 and
@@ -62,15 +62,15 @@ final class MigratedClusterTest {
     void reformsInAnyOrderWithoutTheEvictedNode(String order) throws IOException {
         upgrade(order.split(" "));
         assertReformed(3);
-        assertEquals(2, node("e").secret().epoch());
+        assertEquals(2, node("e").call(Routes.SECRET).epoch());
         assertProblem("e", "evicted");
     }
 
     @Test
     void lateNodesCatchUpWithRotationsSinceTheMigration() throws IOException {
         upgrade("a");
-        node("a").rotate();
-        node("a").rotate();
+        node("a").call(Routes.ROTATE_SECRET);
+        node("a").call(Routes.ROTATE_SECRET);
         nodes.get("a").restart();
         upgrade("b", "c");
         assertReformed(5);
@@ -92,13 +92,14 @@ final class MigratedClusterTest {
         nodes.get("a").host().containers().add("/run/netns/new", 7);
         AttachRequest request = new AttachRequest("new", "/run/netns/new", "10.100.0.4");
         String refusal =
-                assertThrows(IOException.class, () -> node("a").attach(request)).getMessage();
+                assertThrows(IOException.class, () -> node("a").call(Routes.ATTACH, request))
+                        .getMessage();
         assertTrue(refusal.contains("belongs to node c"), refusal);
 
-        node("b").evict(new NodeRequest(StateSamples.id("4000774/c")));
+        node("b").call(Routes.EVICT, new NodeRequest(StateSamples.id("4000774/c")));
         agents.pass(Duration.ofSeconds(20));
 
-        assertEquals("10.100.0.4", node("a").attach(request).address());
+        assertEquals("10.100.0.4", node("a").call(Routes.ATTACH, request).address());
         assertEquals(List.of(), nodes.get("a").daemon().status().problems());
         assertEquals(List.of(), nodes.get("b").daemon().status().problems());
     }
@@ -115,19 +116,21 @@ final class MigratedClusterTest {
                         .encode();
         JoinRequest request = new JoinRequest(token, "new", List.of());
         Agents.Agent added = agents.new Agent("new");
-        assertThrows(RefusedException.class, () -> node("a").token());
+        assertThrows(RefusedException.class, () -> node("a").call(Routes.TOKEN));
         assertThrows(
                 RefusedException.class,
-                () -> node("a").invitations().create(new InviteRequest(null, null)));
+                () -> node("a").call(Routes.CREATE_INVITATION, new InviteRequest(null, null)));
         assertThrows(RefusedException.class, () -> added.daemon().join(request));
 
-        node("a").forget(new NodeRequest(StateSamples.id("4000774/c")));
+        node("a").call(Routes.FORGET, new NodeRequest(StateSamples.id("4000774/c")));
         added.daemon().join(request);
 
         assertTrue(added.saved().cluster().network().flat());
 
         String invitation =
-                node("a").invitations().create(new InviteRequest(null, null)).invitation();
+                node("a")
+                        .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .invitation();
         Agents.Agent invited = agents.new Agent("invited");
         invited.daemon().join(new JoinRequest(invitation, "invited", List.of()));
         assertTrue(invited.saved().cluster().network().flat());
@@ -152,8 +155,8 @@ final class MigratedClusterTest {
         }
     }
 
-    private NodeApi node(String name) throws IOException {
-        return nodes.get(name).daemon().node();
+    private Daemon node(String name) throws IOException {
+        return nodes.get(name).daemon();
     }
 
     private List<Boolean> vouching(String name) throws IOException {
@@ -172,12 +175,12 @@ final class MigratedClusterTest {
         for (String name : List.of("a", "b", "c")) {
             assertEquals(
                     List.of("alive", "alive"),
-                    node(name).peers().stream().map(PeerStatus::state).toList(),
+                    node(name).call(Routes.PEERS).stream().map(PeerStatus::state).toList(),
                     name);
-            assertEquals(secret, node(name).secret().epoch());
+            assertEquals(secret, node(name).call(Routes.SECRET).epoch());
             assertEquals(
                     List.of(new NodeRef("e", StateSamples.id("4000774/e"))),
-                    node(name).secret().evicted());
+                    node(name).call(Routes.SECRET).evicted());
             assertEquals(List.of(), vouching(name));
             nodes.get(name).attach();
         }

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.api.NetworkApi;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 
 /// Named networks with whole agents in memory, without Docker.
 @ExtendWith(FastCurves.class)
@@ -50,8 +50,8 @@ final class NamedNetworksTest {
         agents.close();
     }
 
-    private static NetworkApi on(Agents.Agent agent) throws IOException {
-        return agent.daemon().node().networks();
+    private static Daemon on(Agents.Agent agent) throws IOException {
+        return agent.daemon();
     }
 
     private static void assertRefused(String reason, Executable call) {
@@ -61,13 +61,17 @@ final class NamedNetworksTest {
 
     @Test
     void reachesLaterMembersAndSurvivesARestartWithoutPeers() throws IOException {
-        NetworkReport created = on(a).create(new NetworkRequest("back", SUBNET, true));
+        NetworkReport created =
+                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back", SUBNET, true));
         Agents.Agent c = agents.join("c", b);
-        assertRefused("other options", () -> on(c).create(new NetworkRequest("back")));
-        assertEquals(created, on(c).create(new NetworkRequest("back", null, true)));
+        assertRefused(
+                "other options",
+                () -> on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back")));
+        assertEquals(
+                created, on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, true)));
         agents.divide();
         b.restart();
-        assertEquals(created, on(b).list());
+        assertEquals(created, on(b).call(Routes.NETWORKS));
     }
 
     @Test
@@ -85,15 +89,16 @@ final class NamedNetworksTest {
     void bothSidesOfAPartitionPickTheSameSubnetForAName() throws IOException {
         agents.divide();
         assertEquals(
-                on(a).create(new NetworkRequest("back")), on(b).create(new NetworkRequest("back")));
+                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back")),
+                on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("back")));
     }
 
     @Test
     void twoNamesOnOneSubnetAreReportedEverywhereUntilOneIsRemoved() throws IOException {
         agents.divide();
-        on(a).create(new NetworkRequest("older", SUBNET, false));
+        on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("older", SUBNET, false));
         agents.pass(Duration.ofSeconds(1));
-        on(b).create(new NetworkRequest("newer", SUBNET, false));
+        on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("newer", SUBNET, false));
         agents.unite();
         agents.pass(Duration.ofSeconds(20));
         for (Agents.Agent each : agents.all()) {
@@ -104,25 +109,25 @@ final class NamedNetworksTest {
                             .getFirst()
                             .contains("newer is disabled because older"));
         }
-        on(a).remove(new NetworkRequest("newer"));
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer"));
         agents.pass(Duration.ofSeconds(1));
         assertEquals(List.of(), b.daemon().status().problems());
     }
 
     @Test
     void removalWaitsForContainersOnAnyNode() throws IOException {
-        on(a).create(new NetworkRequest("back", SUBNET, false));
+        on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back", SUBNET, false));
         attachToSubnet();
         for (Agents.Agent each : agents.all()) {
             assertRefused(
                     "containers or devices on b",
-                    () -> on(each).remove(new NetworkRequest("back")));
+                    () -> on(each).call(Routes.REMOVE_NETWORK, new NetworkRequest("back")));
         }
-        b.daemon().node().detach(new DetachRequest("db"));
+        b.daemon().call(Routes.DETACH, new DetachRequest("db"));
         agents.pass(Duration.ofSeconds(1));
-        on(a).remove(new NetworkRequest("back"));
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("back"));
         agents.pass(Duration.ofSeconds(1));
-        assertEquals(List.of(), on(b).list().networks());
+        assertEquals(List.of(), on(b).call(Routes.NETWORKS).networks());
     }
 
     @Test
@@ -132,21 +137,25 @@ final class NamedNetworksTest {
         for (int i = 0; i < 63; i++) {
             assertTrue(
                     used.add(
-                            on(a).create(new NetworkRequest("n" + i))
+                            on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("n" + i))
                                     .networks()
                                     .getFirst()
                                     .subnet()));
         }
-        assertRefused("all isolated subnets", () -> on(a).create(new NetworkRequest("last")));
+        assertRefused(
+                "all isolated subnets",
+                () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last")));
         assertRefused(
                 "containers or devices on b",
-                () -> on(a).create(new NetworkRequest("last", SUBNET, false)));
+                () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last", SUBNET, false)));
     }
 
     @Test
     void refusesBadInput() {
         for (String name : List.of("", "warren", "host", "../x", "a b", "x".repeat(64))) {
-            assertRefused("invalid or reserved", () -> on(a).create(new NetworkRequest(name)));
+            assertRefused(
+                    "invalid or reserved",
+                    () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest(name)));
         }
         for (String subnet :
                 List.of(
@@ -159,14 +168,19 @@ final class NamedNetworksTest {
                         "fd00::/64")) {
             assertRefused(
                     "no such isolated subnet",
-                    () -> on(a).create(new NetworkRequest("x", subnet, false)));
+                    () ->
+                            on(a).call(
+                                            Routes.CREATE_NETWORK,
+                                            new NetworkRequest("x", subnet, false)));
         }
-        assertRefused("no network named", () -> on(a).remove(new NetworkRequest("x")));
+        assertRefused(
+                "no network named",
+                () -> on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("x")));
     }
 
     private void attachToSubnet() throws IOException {
         b.host().containers().add("/run/netns/db", 1);
-        b.daemon().node().attach(new AttachRequest("db", "/run/netns/db", SUBNET));
+        b.daemon().call(Routes.ATTACH, new AttachRequest("db", "/run/netns/db", SUBNET));
         agents.pass(Duration.ofSeconds(1));
     }
 }

@@ -15,6 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
 import warren.agent.api.CniResponse;
 import warren.control.ContainerStatus;
+import warren.control.api.Routes;
 
 /// What netavark and Podman write to a plugin, and what they read. The machine is in memory.
 class NetavarkPluginTest extends PluginTest {
@@ -101,10 +102,10 @@ class NetavarkPluginTest extends PluginTest {
         assertEquals(List.of(), containers());
 
         succeed("setup", plain);
-        assertEquals("none", agent.daemon().node().rules().getFirst().allow());
+        assertEquals("none", agent.daemon().call(Routes.RULES).getFirst().allow());
         succeed("teardown", plain);
         succeed("setup", own);
-        assertEquals("proxy:80", agent.daemon().node().rules().getFirst().allow());
+        assertEquals("proxy:80", agent.daemon().call(Routes.RULES).getFirst().allow());
     }
 
     @Test

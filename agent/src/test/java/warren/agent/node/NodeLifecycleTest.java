@@ -37,6 +37,7 @@ import warren.control.LeaveRequest;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.TrustRequest;
+import warren.control.api.Routes;
 
 /// Joining, changing endpoints, restarting and leaving under adverse conditions, in memory.
 @ExtendWith(FastCurves.class)
@@ -65,19 +66,22 @@ class NodeLifecycleTest {
 
     @Test
     void endpointsAreSavedAndTokensKeepTheLocalAddress() throws IOException {
-        Endpoints detected = a.daemon().node().endpoints();
+        Endpoints detected = a.daemon().call(Routes.ENDPOINTS);
         List<String> wanted = List.of("203.0.113.7:4000");
-        assertEquals(wanted, a.daemon().node().endpoints(new EndpointRequest(wanted)).advertised());
-        a.daemon().node().trust(new TrustRequest("192.168.0.0/24", true));
+        assertEquals(
+                wanted,
+                a.daemon().call(Routes.SET_ENDPOINTS, new EndpointRequest(wanted)).advertised());
+        a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest("192.168.0.0/24", true));
         a.restart();
         agents.pass(Duration.ofSeconds(10));
-        assertEquals(new Endpoints(wanted, wanted), a.daemon().node().endpoints());
+        assertEquals(new Endpoints(wanted, wanted), a.daemon().call(Routes.ENDPOINTS));
         assertEquals(
                 List.of("203.0.113.7", "192.168.0.3", "192.168.0.2"),
-                JoinToken.parse(a.daemon().node().token().token()).seeds().stream()
+                JoinToken.parse(a.daemon().call(Routes.TOKEN).token()).seeds().stream()
                         .map(HostPort::host)
                         .toList());
-        assertEquals(detected, a.daemon().node().endpoints(new EndpointRequest(List.of())));
+        assertEquals(
+                detected, a.daemon().call(Routes.SET_ENDPOINTS, new EndpointRequest(List.of())));
     }
 
     @ParameterizedTest
@@ -85,13 +89,13 @@ class NodeLifecycleTest {
     void unusableEndpointsAreRefused(String text) throws IOException {
         assertThrows(
                 RefusedException.class,
-                () -> a.daemon().node().endpoints(new EndpointRequest(List.of(text))));
+                () -> a.daemon().call(Routes.SET_ENDPOINTS, new EndpointRequest(List.of(text))));
         assertEquals(List.of(), a.saved().settings().endpoints());
     }
 
     @Test
     void statusShowsAFailedJoinUntilViaSucceeds() throws IOException {
-        JoinToken real = JoinToken.parse(a.daemon().node().token().token());
+        JoinToken real = JoinToken.parse(a.daemon().call(Routes.TOKEN).token());
         String token =
                 new JoinToken(
                                 real.cluster(),
@@ -122,7 +126,7 @@ class NodeLifecycleTest {
         agents.pass(Duration.ofSeconds(40));
         agents.settle();
         assertTrue(ProblemCode.STATE_UNWRITABLE.matches(b.daemon().status().findings().getFirst()));
-        assertEquals("alive", a.daemon().node().peers().getFirst().state());
+        assertEquals("alive", a.daemon().call(Routes.PEERS).getFirst().state());
         assertEquals(before, a.saved().others().getFirst().record());
 
         allowWrites();

@@ -20,11 +20,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.metrics.DeclaredMetrics;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceRequest;
 import warren.control.LeaveRequest;
+import warren.control.api.Routes;
 
 @ExtendWith(FastCurves.class)
 class NodeMetricsTest {
@@ -49,16 +51,16 @@ class NodeMetricsTest {
     }
 
     @Test
-    void describesAHealthyNode() throws IOException {
+    void describesAHealthyNode() throws Exception {
         MemoryContainer.start(a, "a", null, "none");
         var phone = new DeviceRequest("phone", null, null, null, false, 600L);
-        a.daemon().node().devices().add(phone);
+        a.daemon().call(Routes.ADD_DEVICE, phone);
         agents.pass(Duration.ofSeconds(5));
         a.resolve("a");
         a.resolve("nobody.warren.internal");
         String text = scrape();
-        for (Metric metric : Metric.values()) {
-            String name = metric.exposedName();
+        for (Metric metric : DeclaredMetrics.all()) {
+            String name = metric.name();
             // Like the kernel's, the simulated tunnel has no counters.
             assertEquals(
                     !name.startsWith("warren_tunnel_"),

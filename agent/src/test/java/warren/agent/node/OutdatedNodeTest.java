@@ -25,6 +25,7 @@ import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 
 /// Which node is told to rejoin when two nodes share no cluster secret.
 @ExtendWith(FastCurves.class)
@@ -84,17 +85,18 @@ final class OutdatedNodeTest {
         agents.pass(SETTLE);
 
         assertEquals(List.of(), a.daemon().status().problems());
-        assertEquals(4, b.daemon().node().secret().epoch());
+        assertEquals(4, b.daemon().call(Routes.SECRET).epoch());
     }
 
     @Test
     void countsDownTheRotationsThatAnOfflineNodeCanMiss() throws IOException {
-        assertEquals(List.of(), a.daemon().node().laggingNodes());
+        assertEquals(List.of(), a.daemon().call(Routes.LAGGING_NODES));
         String id = b.saved().identity().id().toString();
         b.powerOff();
         for (int left : new int[] {2, 1, 0, -1, -1}) {
             rotate(a, 1);
-            assertEquals(List.of(new LaggingNode("b", id, left)), a.daemon().node().laggingNodes());
+            assertEquals(
+                    List.of(new LaggingNode("b", id, left)), a.daemon().call(Routes.LAGGING_NODES));
         }
     }
 
@@ -118,7 +120,7 @@ final class OutdatedNodeTest {
         agents.pass(SETTLE);
         assertOutdated(b);
 
-        b.daemon().node().forget(new NodeRequest("a"));
+        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         agents.pass(SETTLE);
         assertAdmits(b);
     }
@@ -159,7 +161,7 @@ final class OutdatedNodeTest {
     @Test
     void anEvictedNodeThatRotatedOftenIsNotToldToWipeItsEvictor() throws IOException {
         agents.divide();
-        a.daemon().node().evict(new NodeRequest("b"));
+        a.daemon().call(Routes.EVICT, new NodeRequest("b"));
         rotate(b, 6);
         agents.unite();
         agents.pass(SETTLE);
@@ -178,7 +180,7 @@ final class OutdatedNodeTest {
 
         assertProblem(a, "secret-mismatch", "b and this node have incompatible cluster secrets");
         assertProblem(b, "secret-mismatch", "a and this node have incompatible cluster secrets");
-        assertEquals(5, b.daemon().node().secret().epoch());
+        assertEquals(5, b.daemon().call(Routes.SECRET).epoch());
         invite(a);
         invite(b);
     }
@@ -215,8 +217,8 @@ final class OutdatedNodeTest {
     @Test
     void anEvictedNodeCannotMakeItsEvictorLeave() throws IOException {
         agents.divide();
-        b.daemon().node().evict(new NodeRequest("a"));
-        a.daemon().node().evict(new NodeRequest("b"));
+        b.daemon().call(Routes.EVICT, new NodeRequest("a"));
+        a.daemon().call(Routes.EVICT, new NodeRequest("b"));
         agents.unite();
         agents.pass(SETTLE);
 
@@ -236,22 +238,20 @@ final class OutdatedNodeTest {
         agents.unite();
         agents.pass(Duration.ofMinutes(3));
 
-        assertEquals(2, late.daemon().node().secret().epoch());
+        assertEquals(2, late.daemon().call(Routes.SECRET).epoch());
         invite(late);
     }
 
     private void rotate(Agents.Agent agent, int times) throws IOException {
         for (int i = 0; i < times; i++) {
-            agent.daemon().node().rotate();
+            agent.daemon().call(Routes.ROTATE_SECRET);
             agents.pass(Duration.ofSeconds(1));
         }
     }
 
     private static String invite(Agents.Agent agent) throws IOException {
         return agent.daemon()
-                .node()
-                .invitations()
-                .create(new InviteRequest(null, null))
+                .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                 .invitation();
     }
 

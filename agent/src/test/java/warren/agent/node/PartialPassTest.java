@@ -13,10 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.api.NodeApi;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.TrustRequest;
+import warren.control.api.Routes;
 
 /// What must not wait for the next periodic full pass.
 @ExtendWith(FastCurves.class)
@@ -49,18 +49,18 @@ class PartialPassTest {
     void aPeerThatStartsToTrustTheLanMaySendByVxlan() throws IOException {
         agents.network().blockVxlan(b.host()); // so that no route of a changes
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
-        a.daemon().node().trust(trust);
+        a.daemon().call(Routes.CHANGE_TRUST, trust);
         agents.pass(Duration.ofSeconds(20));
         restartPeriod();
-        b.daemon().node().trust(trust);
+        b.daemon().call(Routes.CHANGE_TRUST, trust);
         agents.pass(Duration.ofSeconds(2));
         assertTrue(a.text().contains("may send as b.block unencrypted"), a.text());
     }
 
     @Test
     void theFastPathYieldsToANewForwardChainWithinASecond() throws IOException {
-        NodeApi node = a.daemon().node();
-        assertEquals("inactive: this kernel has no eBPF", node.fastPath().summary());
+        Daemon node = a.daemon();
+        assertEquals("inactive: this kernel has no eBPF", node.call(Routes.FAST_PATH).summary());
         assertEquals(List.of(), a.daemon().status().problems());
         restartPeriod();
 
@@ -69,12 +69,12 @@ class PartialPassTest {
 
         assertEquals(
                 "inactive: it would bypass the forward rules in inet own forward",
-                node.fastPath().summary());
+                node.call(Routes.FAST_PATH).summary());
     }
 
     @Test
     void everyCopyOfTheTunnelsKeyIsWiped() throws IOException {
-        a.daemon().node().rotateKey();
+        a.daemon().call(Routes.ROTATE_KEY);
         agents.pass(Duration.ofMinutes(1));
         assertEquals(0, a.host().tunnel().unwipedKeys());
     }

@@ -28,11 +28,11 @@ public abstract class PluginTest {
 
     /// The node's containers, as engines reach them.
     protected final Attachments attachments() throws IOException {
-        return agent.daemon().running().components().attachments;
+        return agent.daemon().running().components().dataPlane.attachments;
     }
 
     protected final Names names() throws IOException {
-        return agent.daemon().running().components().names;
+        return agent.daemon().running().components().dataPlane.names;
     }
 
     @AfterEach

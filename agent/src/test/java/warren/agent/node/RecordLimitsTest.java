@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
-import warren.agent.api.NodeApi;
 import warren.agent.host.GossipSocket;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.FastCurves;
@@ -31,6 +30,7 @@ import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.TrustRequest;
 import warren.control.VersionCount;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// What users see of versions, unreadable input and a full node record.
@@ -54,34 +54,35 @@ final class RecordLimitsTest {
     @Test
     void initAndJoinRefuseEndpointsThatDoNotFit() throws IOException {
         Daemon seed = agents.init("a").daemon();
-        String token = seed.node().token().token();
+        String token = seed.call(Routes.TOKEN).token();
         Daemon daemon = agents.new Agent("b").daemon();
         assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240))));
         assertTooLong(() -> daemon.join(new JoinRequest(token, "b", endpoints(240))));
         assertEquals(Status.State.UNINITIALISED, daemon.status().state());
-        assertEquals(List.of(), seed.node().peers());
+        assertEquals(List.of(), seed.call(Routes.PEERS));
     }
 
     @Test
     void aFullRecordRefusesAddressesAndTrustButStillRotates() throws IOException {
         Agents.Agent a = agents.new Agent("a");
         a.daemon().init(new InitRequest("a", null, endpoints(190)));
-        NodeApi node = a.daemon().node();
+        Daemon node = a.daemon();
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         assertTooLong(
                 () -> {
                     for (int i = 1; i < 20; i++) {
                         a.host().containers().add("/run/netns/c" + i, i);
-                        node.attach(
+                        node.call(
+                                Routes.ATTACH,
                                 new AttachRequest(
                                         "c" + i, "/run/netns/c" + i, "10.100." + i + ".9"));
                     }
                 });
-        assertTooLong(() -> node.trust(trust));
+        assertTooLong(() -> node.call(Routes.CHANGE_TRUST, trust));
         assertEquals(List.of(), a.saved().settings().trusted());
 
         for (int i = 0; i < 4; i++) {
-            node.rotate();
+            node.call(Routes.ROTATE_SECRET);
         }
         a.restart();
         agents.pass(Duration.ofSeconds(5));
@@ -90,8 +91,8 @@ final class RecordLimitsTest {
         assertEquals(4, status.node().endpoints().size());
         assertEquals(status.containers().size() + 1, status.node().blocks().size());
 
-        a.daemon().node().detach(new DetachRequest("c1"));
-        assertEquals(1, a.daemon().node().trust(trust).subnets().size());
+        a.daemon().call(Routes.DETACH, new DetachRequest("c1"));
+        assertEquals(1, a.daemon().call(Routes.CHANGE_TRUST, trust).subnets().size());
     }
 
     @Test
@@ -99,7 +100,7 @@ final class RecordLimitsTest {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         agents.pass(Duration.ofSeconds(5));
-        PeerStatus peer = a.daemon().node().peers().getFirst();
+        PeerStatus peer = a.daemon().call(Routes.PEERS).getFirst();
         assertEquals(NodeRecord.currentVersion(), peer.version());
         assertEquals(
                 List.of("name-push", "networks", "key-rotation", "access-rules"),
@@ -120,7 +121,7 @@ final class RecordLimitsTest {
                         "cannot read gossip datagrams sent by b; compare `warren --version` here"
                                 + " and on b, and upgrade the older one");
         assertEquals(problems, a.daemon().status().problems());
-        assertEquals(problems, a.daemon().node().peers().getFirst().problems());
+        assertEquals(problems, a.daemon().call(Routes.PEERS).getFirst().problems());
 
         agents.pass(Duration.ofMinutes(1));
         assertEquals(List.of(), a.daemon().status().problems());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
+import warren.control.api.Routes;
 
 /// A year of whole agents in memory. The wall clock jumps over the quiet time, so that many keys
 /// fall due at once.
@@ -80,7 +81,7 @@ class RotationYearTest {
             for (Agents.Agent agent : agents.all()) {
                 assertEquals(
                         size - 1,
-                        agent.daemon().node().peers().stream()
+                        agent.daemon().call(Routes.PEERS).stream()
                                 .filter(peer -> peer.state().equals("alive"))
                                 .count(),
                         agent.name());
@@ -99,7 +100,7 @@ class RotationYearTest {
                 down.clear();
             }
             case 1 -> {
-                agents.any().daemon().node().rotate();
+                agents.any().daemon().call(Routes.ROTATE_SECRET);
                 agents.pass(Duration.ofSeconds(1));
                 while (down.size() <= agents.all().size() / 20) {
                     down.add(agents.any());

@@ -20,6 +20,7 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
+import warren.control.api.Routes;
 
 /// Three agents in virtual time. Their turns end 33 seconds after a rotation is due.
 @ExtendWith(FastCurves.class)
@@ -72,7 +73,7 @@ class ScheduledSecretRotationTest {
     void aManualRotationResetsTheAge() throws IOException {
         a.configure("secret-rotation = 2m");
         assertEpochAfter(100, 1);
-        b.daemon().node().rotate();
+        b.daemon().call(Routes.ROTATE_SECRET);
         assertEpochAfter(100, 2);
         int due = (int) schedule(a).dueInSeconds();
         assertEpochAfter(due - 3, 2);
@@ -97,9 +98,9 @@ class ScheduledSecretRotationTest {
         a.configure("secret-rotation = 2m");
         agents.divide();
         assertEpochAfter(160, 1);
-        a.daemon().node().forget(new NodeRequest("b"));
+        a.daemon().call(Routes.FORGET, new NodeRequest("b"));
         agents.pass(Duration.ofSeconds(100));
-        assertEquals(2, c.daemon().node().secret().epoch());
+        assertEquals(2, c.daemon().call(Routes.SECRET).epoch());
     }
 
     @Test
@@ -157,7 +158,9 @@ class ScheduledSecretRotationTest {
         agents.pass(Duration.ofSeconds(seconds));
         for (Agent agent : agents.all()) {
             assertEquals(
-                    epoch, agent.daemon().node().secret().epoch(), agent.name() + ", seed " + SEED);
+                    epoch,
+                    agent.daemon().call(Routes.SECRET).epoch(),
+                    agent.name() + ", seed " + SEED);
         }
     }
 }

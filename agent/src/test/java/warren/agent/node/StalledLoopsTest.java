@@ -66,7 +66,7 @@ class StalledLoopsTest {
     /// Engines do not repeat these requests.
     @Test
     void cleanupThatTimesOutStillHappens() throws IOException {
-        Attachments attachments = a.daemon().running().components().attachments;
+        Attachments attachments = a.daemon().running().components().dataPlane.attachments;
         var _ = attachments.reserve("held", null);
 
         a.host().timeOutAfter("reconcile", 0, false);
@@ -80,7 +80,7 @@ class StalledLoopsTest {
 
     @Test
     void aNameReachesOtherNodesDuringAPass() throws IOException {
-        Attachments attachments = a.daemon().running().components().attachments;
+        Attachments attachments = a.daemon().running().components().dataPlane.attachments;
         stall(true, "reconcile");
         assertTrue(attachments.reserved().containsKey("a"));
         Map<String, ContainerNames> names = Map.of("a", ContainerNames.of("web"));

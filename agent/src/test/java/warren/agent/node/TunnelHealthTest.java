@@ -21,6 +21,7 @@ import warren.control.Finding;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 
 /// What two whole agents report when an agent and its tunnel do not fail together.
 @ExtendWith(FastCurves.class)
@@ -49,7 +50,7 @@ class TunnelHealthTest {
     }
 
     private PeerStatus peer() throws IOException {
-        return a.daemon().node().peers().getFirst();
+        return a.daemon().call(Routes.PEERS).getFirst();
     }
 
     @ParameterizedTest
@@ -60,7 +61,11 @@ class TunnelHealthTest {
         assertEquals(List.of(code), problems());
         assertEquals(
                 code,
-                a.daemon().node().why(new WhyRequest(null, "b")).findings().getFirst().code());
+                a.daemon()
+                        .call(Routes.WHY, new WhyRequest(null, "b"))
+                        .findings()
+                        .getFirst()
+                        .code());
         assertEquals("none", peer().path());
 
         agents.network().filterTunnels(Integer.MAX_VALUE);
@@ -76,7 +81,7 @@ class TunnelHealthTest {
         RefusedException refusal =
                 assertThrows(
                         RefusedException.class,
-                        () -> a.daemon().node().why(new WhyRequest(null, "db")));
+                        () -> a.daemon().call(Routes.WHY, new WhyRequest(null, "db")));
         String line = refusal.problem().line();
         assertTrue(line.contains("containers on b, which it does not reach"), line);
     }
@@ -87,7 +92,7 @@ class TunnelHealthTest {
         a.configure("transport = websocket");
         pass(30);
         assertTrue(problems().contains("no-entry-point"), problems()::toString);
-        var local = a.daemon().node().why(new WhyRequest(null, a.container().toString()));
+        var local = a.daemon().call(Routes.WHY, new WhyRequest(null, a.container().toString()));
         assertTrue(local.good(), local::toString);
     }
 
@@ -115,18 +120,18 @@ class TunnelHealthTest {
     @Test
     void aRejoinThatBringsANewSecretAlsoUpdatesThePresharedKey() throws IOException {
         b.powerOff();
-        a.daemon().node().rotate();
+        a.daemon().call(Routes.ROTATE_SECRET);
         int newest = a.daemon().status().secret().epoch();
         agents.network().filterTunnels(0);
         b.restart();
         for (int second = 0;
-                second < 60 && b.daemon().node().secret().epoch() != newest;
+                second < 60 && b.daemon().call(Routes.SECRET).epoch() != newest;
                 second++) {
             pass(1);
         }
-        assertEquals(newest, b.daemon().node().secret().epoch());
+        assertEquals(newest, b.daemon().call(Routes.SECRET).epoch());
         pass(1);
-        assertEquals(List.of(), a.daemon().node().secret().waiting());
+        assertEquals(List.of(), a.daemon().call(Routes.SECRET).waiting());
         assertTrue(a.host().tunnel().agreesWith(b.host().tunnel()));
     }
 

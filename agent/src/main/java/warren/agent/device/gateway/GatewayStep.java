@@ -10,10 +10,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Containers;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
 import warren.agent.device.LastEndpoints;
+import warren.agent.feature.NodeCore;
 import warren.agent.host.Host;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Kernel;
@@ -42,9 +44,9 @@ public final class GatewayStep {
     private final Host host;
     private final Kernel kernel;
     private final LiveMap map;
-    private final Devices devices;
-    private final DeviceSessions sessions;
-    private final LastEndpoints endpoints;
+    final Devices devices;
+    final DeviceSessions sessions = new DeviceSessions();
+    final LastEndpoints endpoints;
     private final GatewayPeers peers;
     private final int port;
     private final @Nullable Finding portConflict;
@@ -56,20 +58,14 @@ public final class GatewayStep {
     /// Whether the interface may still have the peer of a device that was removed or has expired.
     private volatile boolean revoking;
 
-    public GatewayStep(
-            Host host,
-            Kernel kernel,
-            LiveMap map,
-            Devices devices,
-            DeviceSessions sessions,
-            LastEndpoints endpoints,
-            PortTable ports) {
-        this.host = host;
-        this.kernel = kernel;
-        this.map = map;
-        this.devices = devices;
-        this.sessions = sessions;
-        this.endpoints = endpoints;
+    public GatewayStep(NodeCore core, Containers containers) throws IOException {
+        PortTable ports = new PortTable(core.config());
+        this.host = core.host();
+        this.kernel = core.kernel();
+        this.map = core.map();
+        this.devices =
+                new Devices(core.files().directory(), containers, core.self(), host.random());
+        this.endpoints = new LastEndpoints(core.files().directory(), host.nanoTime());
         this.peers = new GatewayPeers(endpoints);
         this.port = ports.devicePort();
         this.portConflict = ports.devicePortConflict();
@@ -155,7 +151,7 @@ public final class GatewayStep {
     }
 
     /// Why a removed device may still connect, now or after a restart; null if none can.
-    public @Nullable Finding removalProblem() {
+    @Nullable Finding removalProblem() {
         return revoking ? tunnelProblem : fileProblem;
     }
 
@@ -206,16 +202,16 @@ public final class GatewayStep {
     }
 
     /// Why the interface does not match the devices; null if it does.
-    public @Nullable Finding tunnelProblem() {
+    @Nullable Finding tunnelProblem() {
         return tunnelProblem;
     }
 
     /// Why the file does not match the devices; null if it does.
-    public @Nullable Finding fileProblem() {
+    @Nullable Finding fileProblem() {
         return fileProblem;
     }
 
-    public List<Finding> problems() {
+    List<Finding> problems() {
         List<Finding> found = new ArrayList<>();
         Stream.of(fileProblem, tunnelProblem, tunnel.replacementProblem())
                 .flatMap(Stream::ofNullable)

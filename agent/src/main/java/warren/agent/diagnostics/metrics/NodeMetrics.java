@@ -2,21 +2,15 @@
 package warren.agent.diagnostics.metrics;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
-import warren.agent.container.Container;
-import warren.agent.device.Device;
-import warren.agent.device.DeviceSessions;
 import warren.agent.diagnostics.status.AddressTable;
-import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
-import warren.agent.firewall.PacketFilter;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.ByteCounts;
@@ -25,37 +19,74 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
-import warren.agent.names.Names;
 import warren.cluster.node.NodeId;
 import warren.control.AddressPrefix;
 import warren.control.AddressReport;
-import warren.control.KeyStatus;
 import warren.control.Membership;
 import warren.tunnel.uapi.TunnelCounters;
 
-/// Collects the metrics of a running node, one scrape at a time. Thread-safe.
+/// Collects the metrics of a running node, its peers and their traffic.
 ///
-/// @param perPeer whether to add the series of each peer and device
+/// @param perPeer whether to add the series of each peer
 /// @param fastPathBytes the VXLAN traffic that bypassed its device
 public record NodeMetrics(
         Host host,
         LiveMap map,
         GossipLoop gossip,
         StatusReport report,
-        HealthAssessor health,
-        Names names,
-        Supplier<KeyStatus> key,
         boolean perPeer,
         PathTraffic traffic,
-        Loop.Work<ByteCounts> fastPathBytes,
-        DeviceSessions sessions,
-        PacketFilter filter) {
-    public synchronized Scrape scrape() throws IOException {
-        Scrape scrape = new Scrape(true, health.assessWithoutWaiting().findings());
+        Loop.Work<ByteCounts> fastPathBytes)
+        implements Registry.MetricSource {
+    private static final Metric GOSSIP_DROPPED_TOTAL =
+            Metric.of("warren_gossip_dropped_total", "Dropped gossip datagrams", "reason");
+    private static final Metric NODE_INFO =
+            Metric.of(
+                    "warren_node_info",
+                    "This node's identity and WireGuard implementation",
+                    "name",
+                    "id",
+                    "cluster",
+                    "tunnel");
+    private static final Metric SECRET_EPOCH =
+            Metric.of("warren_secret_epoch", "Number of the newest cluster secret");
+    private static final Metric CONTAINERS =
+            Metric.of("warren_containers", "Containers attached to this node");
+    private static final Metric ADDRESSES_OWNED =
+            Metric.of("warren_addresses_owned", "IPv4 addresses in this node's blocks");
+    private static final Metric ADDRESSES_USED =
+            Metric.of("warren_addresses_used", "IPv4 addresses in use on this node");
+    private static final Metric NETWORK_ADDRESSES =
+            Metric.of("warren_network_addresses", "IPv4 addresses in the default network");
+    private static final Metric NETWORK_ADDRESSES_CLAIMED =
+            Metric.of(
+                    "warren_network_addresses_claimed",
+                    "IPv4 addresses of the default network that nodes own");
+    private static final Metric RECEIVE_BYTES_TOTAL =
+            Metric.of(
+                    "warren_receive_bytes_total",
+                    "Bytes received: direct, relayed, websocket or vxlan",
+                    "path");
+    private static final Metric TRANSMIT_BYTES_TOTAL =
+            Metric.of(
+                    "warren_transmit_bytes_total",
+                    "Bytes sent: direct, relayed, websocket or vxlan",
+                    "path");
+    private static final Metric TUNNEL_HANDSHAKES_TOTAL =
+            Metric.of(
+                    "warren_tunnel_handshakes_total",
+                    "Handshakes that userspace WireGuard accepted");
+    private static final Metric TUNNEL_DROPPED_PACKETS_TOTAL =
+            Metric.of(
+                    "warren_tunnel_dropped_packets_total",
+                    "Packets that userspace WireGuard rejected or could not route",
+                    "reason");
+
+    @Override
+    public void addTo(Scrape scrape) throws IOException {
         AddressReport addresses = new AddressTable(map.get()).report(false);
         List<PeerSummary> peers = report.recentPeers();
         addNode(scrape);
-        addRefused(scrape);
         addAddresses(scrape, addresses);
         addTraffic(scrape, peers);
         Map<NodeId, Long> latencies = Map.of();
@@ -63,7 +94,7 @@ public record NodeMetrics(
             latencies = gossip.latencies();
             for (var drop : gossip.drops().entrySet()) {
                 String reason = drop.getKey().name().toLowerCase(Locale.ROOT);
-                scrape.add(Metric.WARREN_GOSSIP_DROPPED_TOTAL, drop.getValue(), reason);
+                scrape.add(GOSSIP_DROPPED_TOTAL, drop.getValue(), reason);
             }
         } catch (IOException _) {
             // The problems include a stalled gossip loop.
@@ -72,65 +103,26 @@ public record NodeMetrics(
         others.addSummary(scrape);
         if (perPeer) {
             others.addEach(scrape);
-            map.get().local().devices().forEach(device -> addDevice(scrape, device));
             new WireguardMetrics(host.tunnel().interfaceName(), peers).addTo(scrape);
         }
-        return scrape;
     }
 
     private void addNode(Scrape scrape) {
         Membership self = report.membership();
-        KeyStatus key = this.key.get();
         String tunnel = host.tunnel().kind();
-        scrape.info(Metric.WARREN_NODE_INFO, self.name(), self.id(), self.cluster(), tunnel);
-        scrape.info(Metric.WIREGUARD_DEVICE_INFO, host.tunnel().interfaceName(), key.publicKey());
-        scrape.add(Metric.WARREN_KEY_AGE_SECONDS, key.ageSeconds());
-        scrape.add(Metric.WARREN_SECRET_EPOCH, gossip.keyring().newest().number());
-        scrape.add(Metric.WARREN_CONTAINERS, map.get().local().containers().size());
-        scrape.add(Metric.WARREN_DEVICES, map.get().local().devices().size());
-        scrape.addAll(Metric.WARREN_DNS_QUERIES_TOTAL, names.queries());
-    }
-
-    private void addRefused(Scrape scrape) {
-        List<Container> all =
-                map.get().local().containers().stream().filter(it -> it.rule() != null).toList();
-        Map<String, Long> refused =
-                filter.refused(all.stream().map(Container::hostInterface).toList());
-        for (Container container : all) {
-            Long packets = refused.get(container.hostInterface());
-            if (packets != null && !container.isUnnamed()) {
-                scrape.add(
-                        Metric.WARREN_REFUSED_PACKETS_TOTAL,
-                        packets,
-                        container.title(),
-                        container.address().toString());
-            }
-        }
-    }
-
-    private void addDevice(Scrape scrape, Device device) {
-        String name = device.name();
-        DeviceSessions.Session session = sessions.of(device);
-        Instant handshake = Objects.requireNonNullElse(session.handshake(), Instant.EPOCH);
-        scrape.info(Metric.WARREN_DEVICE_INFO, name, device.address().toString(), device.network());
-        scrape.add(Metric.WARREN_DEVICE_RECEIVE_BYTES_TOTAL, session.rxBytes(), name);
-        scrape.add(Metric.WARREN_DEVICE_TRANSMIT_BYTES_TOTAL, session.txBytes(), name);
-        scrape.add(Metric.WARREN_DEVICE_LAST_HANDSHAKE_SECONDS, handshake.getEpochSecond(), name);
-        if (device.expires() != null) {
-            scrape.add(
-                    Metric.WARREN_DEVICE_EXPIRY_SECONDS, device.expires().getEpochSecond(), name);
-        }
+        scrape.info(NODE_INFO, self.name(), self.id(), self.cluster(), tunnel);
+        scrape.add(SECRET_EPOCH, gossip.keyring().newest().number());
+        scrape.add(CONTAINERS, map.get().local().containers().size());
     }
 
     private static void addAddresses(Scrape scrape, AddressReport addresses) {
         List<AddressPrefix> own = addresses.owners().getFirst().prefixes();
+        scrape.add(ADDRESSES_OWNED, own.stream().mapToLong(AddressPrefix::size).sum());
         scrape.add(
-                Metric.WARREN_ADDRESSES_OWNED, own.stream().mapToLong(AddressPrefix::size).sum());
-        scrape.add(
-                Metric.WARREN_ADDRESSES_USED,
+                ADDRESSES_USED,
                 own.stream().mapToLong(it -> Objects.requireNonNullElse(it.inUse(), 0L)).sum());
-        scrape.add(Metric.WARREN_NETWORK_ADDRESSES, addresses.size());
-        scrape.add(Metric.WARREN_NETWORK_ADDRESSES_CLAIMED, addresses.claimed());
+        scrape.add(NETWORK_ADDRESSES, addresses.size());
+        scrape.add(NETWORK_ADDRESSES_CLAIMED, addresses.claimed());
     }
 
     private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
@@ -140,13 +132,13 @@ public record NodeMetrics(
                 traffic.updateVxlan(host.linkBytes(VxlanDevice.NAME)).plus(fastPathBytes.run()));
         byPath.forEach(
                 (path, bytes) -> {
-                    scrape.add(Metric.WARREN_RECEIVE_BYTES_TOTAL, bytes.received(), path);
-                    scrape.add(Metric.WARREN_TRANSMIT_BYTES_TOTAL, bytes.sent(), path);
+                    scrape.add(RECEIVE_BYTES_TOTAL, bytes.received(), path);
+                    scrape.add(TRANSMIT_BYTES_TOTAL, bytes.sent(), path);
                 });
         TunnelCounters counters = host.tunnel().counters();
         if (counters != null) {
-            scrape.add(Metric.WARREN_TUNNEL_HANDSHAKES_TOTAL, counters.handshakes());
-            scrape.addAll(Metric.WARREN_TUNNEL_DROPPED_PACKETS_TOTAL, counters.drops());
+            scrape.add(TUNNEL_HANDSHAKES_TOTAL, counters.handshakes());
+            scrape.addAll(TUNNEL_DROPPED_PACKETS_TOTAL, counters.drops());
         }
     }
 }

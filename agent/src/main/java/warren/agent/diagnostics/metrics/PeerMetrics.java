@@ -16,27 +16,52 @@ import warren.cluster.node.NodeId;
 ///
 /// @param latencies round-trip times in nanoseconds
 record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
+    private static final Metric MEMBERS =
+            Metric.of(
+                    "warren_members",
+                    "Members, including this node: alive, suspect, dead or left",
+                    "state");
+    private static final Metric PATHS =
+            Metric.of(
+                    "warren_paths",
+                    "Peers by path: direct, relayed, websocket, vxlan or none",
+                    "kind");
+    private static final Metric LATENCY_MEDIAN_SECONDS =
+            Metric.of(
+                    "warren_latency_median_seconds", "Median round-trip time to the probed peers");
+    private static final Metric LATENCY_MAX_SECONDS =
+            Metric.of("warren_latency_max_seconds", "Longest round-trip time to a probed peer");
+    private static final Metric PEER_LATENCY_SECONDS =
+            Metric.of(
+                    "warren_peer_latency_seconds",
+                    "Last round-trip time to the peer",
+                    "name",
+                    "id");
+    private static final Metric PEER_INFO =
+            Metric.of(
+                    "warren_peer_info", "The peer's state and path", "name", "id", "state", "path");
+
     void addSummary(Scrape scrape) {
-        scrape.add(Metric.WARREN_MEMBERS, 1, "alive");
+        scrape.add(MEMBERS, 1, "alive");
         for (String state : List.of("suspect", "dead", "left")) {
-            scrape.add(Metric.WARREN_MEMBERS, 0, state);
+            scrape.add(MEMBERS, 0, state);
         }
         for (String kind : List.of("direct", "relayed", "websocket", "vxlan", "none")) {
-            scrape.add(Metric.WARREN_PATHS, 0, kind);
+            scrape.add(PATHS, 0, kind);
         }
         peers.stream()
                 .collect(Collectors.groupingBy(PeerSummary::state, Collectors.counting()))
-                .forEach((state, count) -> scrape.add(Metric.WARREN_MEMBERS, count, state));
+                .forEach((state, count) -> scrape.add(MEMBERS, count, state));
         peers.stream()
                 .filter(peer -> peer.member().state() != MemberState.LEFT)
                 .collect(Collectors.groupingBy(PeerMetrics::usablePath, Collectors.counting()))
-                .forEach((kind, count) -> scrape.add(Metric.WARREN_PATHS, count, kind));
+                .forEach((kind, count) -> scrape.add(PATHS, count, kind));
         List<Double> sorted = latencies.values().stream().map(it -> it / 1e9).sorted().toList();
         if (!sorted.isEmpty()) {
             double median =
                     (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
-            scrape.add(Metric.WARREN_LATENCY_MEDIAN_SECONDS, median);
-            scrape.add(Metric.WARREN_LATENCY_MAX_SECONDS, sorted.getLast());
+            scrape.add(LATENCY_MEDIAN_SECONDS, median);
+            scrape.add(LATENCY_MAX_SECONDS, sorted.getLast());
         }
     }
 
@@ -47,10 +72,10 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
             Long nanos = latencies.get(id);
             if (nanos != null) {
                 double seconds = nanos / 1e9;
-                scrape.add(Metric.WARREN_PEER_LATENCY_SECONDS, seconds, peer.name(), id.toString());
+                scrape.add(PEER_LATENCY_SECONDS, seconds, peer.name(), id.toString());
             }
         }
-        scrape.defer(Metric.WARREN_PEER_INFO, this::info);
+        scrape.defer(PEER_INFO, this::info);
     }
 
     private Map<Labels, Double> info() {
@@ -58,7 +83,7 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
         for (PeerSummary peer : peers) {
             String id = peer.member().id().toString();
             List<String> values = List.of(peer.name(), id, peer.state(), usablePath(peer));
-            series.put(Labels.of(Metric.WARREN_PEER_INFO.labels, values), 1.0);
+            series.put(Labels.of(PEER_INFO.labels(), values), 1.0);
         }
         return series;
     }

@@ -19,6 +19,41 @@ import warren.net.PeerState;
 /// The `wireguard_peer_*` series. With 1000 peers, most of their cost would be the client's
 /// validation and sorting of labels, so each peer's labels are built once, in sorted order.
 final class WireguardMetrics {
+    private static final Metric PEER_INFO =
+            Metric.of(
+                    "wireguard_peer_info",
+                    "The peer's endpoint and name",
+                    "device",
+                    "public_key",
+                    "endpoint",
+                    "name");
+    private static final Metric PEER_ALLOWED_IPS_INFO =
+            Metric.of(
+                    "wireguard_peer_allowed_ips_info",
+                    "A prefix routed to the peer",
+                    "device",
+                    "public_key",
+                    "allowed_ips",
+                    "family");
+    private static final Metric PEER_RECEIVE_BYTES_TOTAL =
+            Metric.of(
+                    "wireguard_peer_receive_bytes_total",
+                    "WireGuard bytes received from the peer",
+                    "device",
+                    "public_key");
+    private static final Metric PEER_TRANSMIT_BYTES_TOTAL =
+            Metric.of(
+                    "wireguard_peer_transmit_bytes_total",
+                    "WireGuard bytes sent to the peer",
+                    "device",
+                    "public_key");
+    private static final Metric PEER_LAST_HANDSHAKE_SECONDS =
+            Metric.of(
+                    "wireguard_peer_last_handshake_seconds",
+                    "Unix time of the last handshake, or 0",
+                    "device",
+                    "public_key");
+
     private static final Labels IPV4 = Labels.of("family", "IPv4");
     private static final Labels IPV6 = Labels.of("family", "IPv6");
 
@@ -39,13 +74,11 @@ final class WireguardMetrics {
     }
 
     void addTo(Scrape scrape) {
-        scrape.defer(Metric.WIREGUARD_PEER_INFO, this::info);
-        scrape.defer(Metric.WIREGUARD_PEER_ALLOWED_IPS_INFO, this::allowedIps);
-        scrape.defer(Metric.WIREGUARD_PEER_RECEIVE_BYTES_TOTAL, () -> values(PeerState::rxBytes));
-        scrape.defer(Metric.WIREGUARD_PEER_TRANSMIT_BYTES_TOTAL, () -> values(PeerState::txBytes));
-        scrape.defer(
-                Metric.WIREGUARD_PEER_LAST_HANDSHAKE_SECONDS,
-                () -> values(WireguardMetrics::lastHandshake));
+        scrape.defer(PEER_INFO, this::info);
+        scrape.defer(PEER_ALLOWED_IPS_INFO, this::allowedIps);
+        scrape.defer(PEER_RECEIVE_BYTES_TOTAL, () -> values(PeerState::rxBytes));
+        scrape.defer(PEER_TRANSMIT_BYTES_TOTAL, () -> values(PeerState::txBytes));
+        scrape.defer(PEER_LAST_HANDSHAKE_SECONDS, () -> values(WireguardMetrics::lastHandshake));
     }
 
     private static long lastHandshake(PeerState state) {

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.RouteChecks;
@@ -16,7 +19,7 @@ import warren.control.Finding;
 
 /// Keeps the result of [RouteChecks] until the kernel reports a change, because they read several
 /// routes per member. Thread-safe.
-public final class RouteHealth {
+public final class RouteHealth implements Feature {
     /// In case an event is lost.
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -31,6 +34,11 @@ public final class RouteHealth {
         this.host = host;
         this.cluster = cluster;
         this.overlapAllowed = overlapAllowed;
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addFindings(Check.ROUTES, this::problems);
     }
 
     public void kernelChanged() {

@@ -14,6 +14,8 @@ import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
 import warren.agent.fastpath.TrackedConnections;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.ByteCounts;
@@ -25,13 +27,14 @@ import warren.agent.map.NetworkMap;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Decides whether the fast path runs, and keeps it from allowing more than the ruleset. If the
 /// kernel refuses anything, all traffic moves to the normal path, and no problem is reported.
 /// Confined to the reconcile loop, except for [#status] and [#vxlanBytes].
-public final class FastPathStep {
+public final class FastPathStep implements Feature {
     private static final Logger LOG = System.getLogger(FastPathStep.class.getName());
 
     /// An attempt causes kernel events, and so the next pass.
@@ -87,6 +90,11 @@ public final class FastPathStep {
                         List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())));
         this.conntrack = new ConntrackHandover(connections);
         this.status = inactive("the agent is starting");
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.FAST_PATH, _ -> status);
     }
 
     public FastPathStatus status() {

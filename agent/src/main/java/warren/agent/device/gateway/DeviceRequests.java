@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.device.gateway;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -11,8 +11,11 @@ import warren.agent.device.gateway.DeviceChecks;
 import warren.agent.diagnostics.doctor.Doctor;
 import warren.agent.diagnostics.doctor.EntryPointCheck;
 import warren.agent.diagnostics.doctor.JoinPortCheck;
+import warren.agent.diagnostics.metrics.NodeMetrics;
+import warren.agent.diagnostics.metrics.PathTraffic;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.DiagnosticTransport;
+import warren.agent.diagnostics.status.AddressTable;
 import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.PeerTester;
@@ -22,36 +25,37 @@ import warren.agent.diagnostics.why.PathExplainer;
 import warren.agent.diagnostics.why.RuleChecks;
 import warren.agent.diagnostics.why.TargetResolver;
 import warren.agent.diagnostics.why.TargetResolver.Target;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.host.AgentSocket;
+import warren.agent.fastpath.steering.FastPathStep;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
-import warren.agent.member.Rejoiner;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.Refusal;
+import warren.agent.websocket.EntryDialing;
 import warren.cluster.node.Member;
-import warren.control.ContainerRule;
 import warren.control.Explanation;
-import warren.control.FastPathStatus;
-import warren.control.MatrixRequest;
-import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PingReport;
 import warren.control.Step;
 import warren.control.WhyRequest;
+import warren.control.api.Routes;
 import warren.net.IpAddress;
-import warren.websocket.ProxySettings;
 
 /// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
 /// Changes nothing. Thread-safe; methods block for some seconds.
-public final class Diagnostics {
+public final class DiagnosticsFeature implements Feature {
     /// For a complete `why` that another node runs.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
+    private final LiveMap map;
+    private final StatusReport report;
+    private final NodeMetrics metrics;
     private final RuleChecks rules;
     private final RuleList ruleList;
     private final DiagnosticClient client;
@@ -64,23 +68,31 @@ public final class Diagnostics {
     private final Doctor doctor;
     private final HealthAssessor health;
 
-    public Diagnostics(
-            Host host,
-            LiveMap map,
-            GossipLoop gossip,
+    public DiagnosticsFeature(
+            NodeCore core,
+            Registry registry,
             PathLoop paths,
             StatusReport report,
-            HostChecks local,
-            PacketFilter filter,
             Names names,
-            Rejoiner rejoiner,
-            Supplier<FastPathStatus> fastPath,
+            FastPathStep fastPath,
             DeviceChecks devices,
-            Supplier<Admissions> admissions,
-            ProxySettings proxies,
-            AgentSocket socket,
-            int tunnelPort) {
-        var transport = new DiagnosticTransport(host, socket, this::handle);
+            Supplier<Admissions> admissions) {
+        Host host = core.host();
+        GossipLoop gossip = core.gossip();
+        this.map = core.map();
+        this.report = report;
+        var local = new HostChecks(host, map, registry);
+        boolean perPeer = core.config().services().metricsPerPeer();
+        this.metrics =
+                new NodeMetrics(
+                        host,
+                        map,
+                        gossip,
+                        report,
+                        perPeer,
+                        new PathTraffic(),
+                        fastPath::vxlanBytes);
+        var transport = new DiagnosticTransport(host, core.socket(), this::handle);
         this.client = new DiagnosticClient(host, map, paths, transport);
         this.rules = new RuleChecks(map, names, client, admissions);
         this.ruleList = new RuleList(host, map, names, client);
@@ -93,7 +105,15 @@ public final class Diagnostics {
                             IpAddress here = checks.find(name);
                             return here == null ? names.find(name) : List.of(here);
                         });
-        PeerTester tester = new PeerTester(host, map, gossip, paths, rejoiner, client, tunnelPort);
+        PeerTester tester =
+                new PeerTester(
+                        host,
+                        map,
+                        gossip,
+                        paths,
+                        core.rejoiner(),
+                        client,
+                        core.config().tunnelPort());
         this.health = new HealthAssessor(host, gossip, map, paths, local, tester);
         this.explainer =
                 new PathExplainer(
@@ -110,17 +130,33 @@ public final class Diagnostics {
                         matrix,
                         rules,
                         ruleList);
-        var entryPoint = new EntryPointCheck(host, client, proxies);
+        var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
-                new Doctor(host, map, filter, names, client, health, fastPath, devices, entryPoint);
+                new Doctor(
+                        host,
+                        map,
+                        core.filter(),
+                        names,
+                        client,
+                        health,
+                        fastPath::status,
+                        devices,
+                        entryPoint);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.PEERS, _ -> report.peers());
+        registry.addRoute(Routes.ADDRESSES, _ -> new AddressTable(map.get()).report(true));
+        registry.addRoute(Routes.RULES, _ -> ruleList.collect());
+        registry.addRoute(Routes.WHY, this::why);
+        registry.addRoute(Routes.MATRIX, matrix::collect);
+        registry.addRoute(Routes.PING, request -> ping(request.node()));
+        registry.addMetrics(metrics);
     }
 
     public HealthAssessor health() {
         return health;
-    }
-
-    public List<ContainerRule> rules() {
-        return ruleList.collect();
     }
 
     private byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException {
@@ -128,7 +164,7 @@ public final class Diagnostics {
     }
 
     /// Explains whether one node or container reaches another, and why.
-    public Explanation why(WhyRequest request) throws IOException {
+    private Explanation why(WhyRequest request) throws IOException {
         Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
         TargetResolver.Service service = targets.service(request.to());
         Target end = targets.find(service.name());
@@ -164,12 +200,8 @@ public final class Diagnostics {
         return new Explanation(false, verdict, here.steps(), here.findings());
     }
 
-    public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-        return matrix.collect(request);
-    }
-
     /// Measures the path to a node, or to a container there.
-    public PingReport ping(String wanted) throws IOException {
+    private PingReport ping(String wanted) throws IOException {
         Target target = targets.resolve(wanted);
         if (target.node() == null) {
             throw Refusal.of("that is on the local node", null);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.device.gateway;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.EndpointInput;
 import warren.agent.map.LocalNat;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
@@ -31,7 +32,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                 text == null
                         ? choose(map, configured, config.services().devicePort())
                         : given(text, map, config);
-        NodeEndpoints.refuseOverlay(endpoint.address, map.cluster());
+        EndpointInput.refuseOverlay(endpoint.address, map.cluster());
         try {
             URI _ =
                     new URI("wg://" + endpoint.address)
@@ -48,7 +49,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
     private static GatewayEndpoint given(String text, NetworkMap map, AgentConfig config)
             throws RefusedException {
         int port = config.services().devicePort();
-        HostPort address = NodeEndpoints.parse(List.of(text), port).getFirst();
+        HostPort address = EndpointInput.parse(List.of(text), port).getFirst();
         String use = address.port() == port ? null : otherUse(address, map, config);
         if (use == null) {
             return new GatewayEndpoint(address, List.of());

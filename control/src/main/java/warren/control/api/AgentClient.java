@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.control;
+package warren.control.api;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,10 +8,15 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import warren.control.ControlClient;
+import warren.control.MalformedJsonException;
+import warren.control.Message;
+import warren.control.Problem;
+import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
 /// Sends requests to the agent, and turns its failures into messages for the user.
-final class AgentClient {
+public final class AgentClient {
     /// Ample for the peer list of a thousand nodes (about 0.5 KB each).
     private static final int LIMIT = 32 << 20;
 
@@ -22,16 +27,20 @@ final class AgentClient {
 
     private final Path socket;
 
-    AgentClient(Path socket) {
+    public AgentClient(Path socket) {
         this.socket = socket;
     }
 
-    byte[] get(String path, Duration limit) throws IOException {
-        return exchange("GET", path, new byte[0], limit);
+    /// @throws RefusedException if the agent refuses or is not running
+    public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
+        byte[] body = route.request().writer().apply(request);
+        return route.response()
+                .reader()
+                .read(exchange(route.method(), route.path(), body, route.timeout()));
     }
 
-    byte[] post(String path, byte[] body, Duration limit) throws IOException {
-        return exchange("POST", path, body, limit);
+    public <R> R call(Route<Route.Empty, R> route) throws IOException {
+        return call(route, Route.Empty.REQUEST);
     }
 
     private byte[] exchange(String method, String path, byte[] body, Duration limit)

@@ -1,41 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.device.gateway;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.api.DeviceApi;
-import warren.agent.attach.Attachments;
-import warren.agent.config.AgentConfig;
+import warren.agent.container.AddressPool;
 import warren.agent.device.Device;
 import warren.agent.device.DeviceSessions;
 import warren.agent.device.Devices;
-import warren.agent.device.gateway.GatewayStep;
-import warren.agent.device.gateway.WgQuickFile;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.ReconcileLoop;
+import warren.agent.feature.Registry;
 import warren.agent.firewall.NftFeature;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.host.Host;
 import warren.agent.kernel.PortHolder;
-import warren.agent.map.LiveMap;
-import warren.agent.member.GossipLoop;
-import warren.agent.member.Rejoiner;
+import warren.agent.metrics.Metric;
+import warren.agent.metrics.Scrape;
 import warren.agent.names.Names;
 import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
-import warren.agent.reconcile.Reconciler;
-import warren.agent.store.SettingsFile;
 import warren.cluster.node.ContainerNetwork;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.Finding;
 import warren.control.NewDevice;
+import warren.control.api.Routes;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PresharedKey;
@@ -45,21 +43,43 @@ import warren.wireguard.X25519;
 
 /// Implements `warren device`. Thread-safe. Changes are serialized, so that a check still holds
 /// when its device is saved.
-record DeviceApiHandler(
-        Host host,
-        AgentConfig config,
-        LiveMap map,
-        GossipLoop gossip,
-        Rejoiner rejoiner,
-        SettingsFile settings,
-        Names names,
-        PacketFilter filter,
-        Attachments attachments,
-        Reconciler reconciler,
+public record DeviceFeature(
+        NodeCore core,
         GatewayStep gateway,
-        Devices devices,
-        DeviceSessions sessions)
-        implements DeviceApi {
+        Names names,
+        AddressPool addresses,
+        ReconcileLoop reconciler)
+        implements Feature {
+    private static final Metric DEVICES =
+            Metric.of("warren_devices", "Devices whose gateway is this node");
+    private static final Metric DEVICE_INFO =
+            Metric.of(
+                    "warren_device_info",
+                    "The device's address and network",
+                    "name",
+                    "address",
+                    "network");
+    private static final Metric DEVICE_RECEIVE_BYTES_TOTAL =
+            Metric.of(
+                    "warren_device_receive_bytes_total",
+                    "WireGuard bytes received from the device",
+                    "name");
+    private static final Metric DEVICE_TRANSMIT_BYTES_TOTAL =
+            Metric.of(
+                    "warren_device_transmit_bytes_total",
+                    "WireGuard bytes sent to the device",
+                    "name");
+    private static final Metric DEVICE_LAST_HANDSHAKE_SECONDS =
+            Metric.of(
+                    "warren_device_last_handshake_seconds",
+                    "Unix time of the device's last handshake, or 0",
+                    "name");
+    private static final Metric DEVICE_EXPIRY_SECONDS =
+            Metric.of(
+                    "warren_device_expiry_seconds",
+                    "Unix time at which the device expires",
+                    "name");
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /// For the first sync after a start, which brings other nodes' networks and names.
@@ -69,35 +89,54 @@ record DeviceApiHandler(
     private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Override
-    public synchronized NewDevice add(DeviceRequest request) throws IOException {
-        rejoiner.requireMember();
+    public void register(Registry registry) {
+        registry.addRoute(Routes.DEVICES, _ -> list());
+        registry.addRoute(Routes.ADD_DEVICE, this::add);
+        registry.addRoute(Routes.REMOVE_DEVICE, this::remove);
+        registry.addFindings(Check.CONTAINERS, gateway::problems);
+        registry.addMetrics(this::addMetrics);
+    }
+
+    public DeviceChecks checks() {
+        return new DeviceChecks(
+                core.host(),
+                gateway.sessions,
+                gateway.endpoints,
+                () -> reconciler.run(gateway::observe),
+                port());
+    }
+
+    /// Changes nothing if it fails.
+    private synchronized NewDevice add(DeviceRequest request) throws IOException {
+        core.rejoiner().requireMember();
         String name = DeviceRequests.name(request);
         Duration ttl = DeviceRequests.ttl(request);
-        if (!request.noDns() && filter.missing().contains(NftFeature.MASQUERADE)) {
+        if (!request.noDns() && core.filter().missing().contains(NftFeature.MASQUERADE)) {
             throw Refusal.of("this kernel has no NAT, which DNS for devices needs", "use --no-dns");
         }
         GatewayEndpoint endpoint =
                 GatewayEndpoint.of(
                         request.endpoint(),
-                        map.get(),
-                        !settings.current().endpoints().isEmpty(),
-                        config);
-        PrivateKey generated = new PrivateKey(Devices.randomKey(host.random()));
+                        core.map().get(),
+                        !core.settings().current().endpoints().isEmpty(),
+                        core.config());
+        PrivateKey generated = new PrivateKey(Devices.randomKey(core.host().random()));
         try {
             String given = request.publicKey();
             PublicKey key =
                     given == null
                             ? new X25519().publicKey(generated)
                             : DeviceRequests.publicKey(given);
-            host.await(gossip.names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+            core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
             ContainerNetwork network =
                     DeviceRequests.network(
                             request.network(),
-                            map.get().cluster().network(),
-                            gossip.networks().table());
+                            core.map().get().cluster().network(),
+                            core.gossip().networks().table());
             requireRoom(name, key, network);
 
-            PublicKey gatewayKey = reconciler.call(() -> new X25519().publicKey(devices.key()));
+            PublicKey gatewayKey =
+                    reconciler.call(() -> new X25519().publicKey(gateway.devices.key()));
             Device device = admit(name, key, network, ttl);
             var file =
                     new WgQuickFile(
@@ -120,27 +159,27 @@ record DeviceApiHandler(
     private Stream<Finding> dnsProblems() {
         return Stream.concat(
                 Stream.ofNullable(names.deviceProblem()),
-                filter.drops().stream().filter(ProblemCode.FIREWALL_DROPS_DNS::matches));
+                core.filter().drops().stream().filter(ProblemCode.FIREWALL_DROPS_DNS::matches));
     }
 
     private int port() {
-        return config.services().devicePort();
+        return core.config().services().devicePort();
     }
 
     private void requireRoom(String name, PublicKey key, ContainerNetwork network)
             throws IOException {
-        reconciler.run(() -> devices.requireAddable(name, key));
+        reconciler.run(() -> gateway.devices.requireAddable(name, key));
         if (names.isTaken(name, network)) { // DNS would return both addresses
             throw Refusal.of(
                     "a container, node or device on this network is already named " + name,
                     "choose another name");
         }
-        Finding conflict = new PortTable(config).devicePortConflict();
+        Finding conflict = new PortTable(core.config()).devicePortConflict();
         if (conflict != null) {
             throw Refusal.of(conflict.cause(), conflict.remedy());
         }
-        if (map.get().local().devices().isEmpty()
-                && !host.await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
+        if (core.map().get().local().devices().isEmpty()
+                && !core.host().await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
             throw Refusal.of(
                     "UDP " + port() + " is in use by " + PortHolder.UDP.name(port()),
                     "free it, or " + PortTable.DEVICE_PORT_REMEDY);
@@ -149,7 +188,7 @@ record DeviceApiHandler(
 
     private boolean isPortFree() {
         try {
-            host.refuseTakenTunnelPort(port());
+            core.host().refuseTakenTunnelPort(port());
             return true;
         } catch (IOException _) {
             return false;
@@ -162,15 +201,15 @@ record DeviceApiHandler(
             String name, PublicKey key, ContainerNetwork network, @Nullable Duration ttl)
             throws IOException {
         try {
-            IpAddress address = attachments.reserve(Device.allocation(name), network.wish(null));
+            IpAddress address = addresses.reserve(Device.allocation(name), network.wish(null));
             Device device =
                     new Device(
                             name,
                             key,
-                            new PresharedKey(Devices.randomKey(host.random())),
+                            new PresharedKey(Devices.randomKey(core.host().random())),
                             address,
                             names.title(network),
-                            ttl == null ? null : DeviceRequests.expiry(host.instant(), ttl));
+                            ttl == null ? null : DeviceRequests.expiry(core.host().instant(), ttl));
             reconciler.run(() -> connect(device));
             return device;
         } catch (IOException e) {
@@ -185,22 +224,21 @@ record DeviceApiHandler(
 
     /// Runs on the reconcile loop, and so after any step of [#admit] that has timed out.
     private void rollBack(String name) throws IOException {
-        if (devices.all().stream().anyMatch(it -> it.name().equals(name))) {
-            Device _ = reconciler.removeDevice(() -> devices.remove(name));
+        if (gateway.devices.all().stream().anyMatch(it -> it.name().equals(name))) {
+            DeviceStatus _ = disconnect(name);
         } else {
-            attachments.release(Device.allocation(name));
+            addresses.release(Device.allocation(name));
         }
     }
 
     /// Runs on the reconcile loop.
     private void connect(Device device) throws IOException {
-        devices.add(device);
+        gateway.devices.add(device);
         reconciler.passNow();
         Finding problem =
                 Stream.concat(
                                 Stream.ofNullable(gateway.tunnelProblem()),
-                                reconciler.problems().stream()
-                                        .filter(DeviceApiHandler::blocksDevices))
+                                reconciler.problems().stream().filter(DeviceFeature::blocksDevices))
                         .findFirst()
                         .orElse(null);
         if (problem != null) {
@@ -213,9 +251,8 @@ record DeviceApiHandler(
                 || ProblemCode.RULESET_OUTDATED.matches(problem);
     }
 
-    @Override
-    public List<DeviceStatus> list() throws IOException {
-        List<Device> all = map.get().local().devices();
+    private List<DeviceStatus> list() throws IOException {
+        List<Device> all = core.map().get().local().devices();
         Finding problem = gateway.fileProblem();
         if (all.isEmpty() && problem != null) {
             throw Refusal.of(problem.cause(), problem.remedy());
@@ -226,10 +263,9 @@ record DeviceApiHandler(
         return all.stream().map(this::status).toList();
     }
 
-    @Override
-    public synchronized DeviceStatus remove(DeviceRef request) throws IOException {
-        DeviceStatus removed =
-                reconciler.removeDevice(() -> status(devices.remove(request.name())));
+    /// The device has no access when this returns.
+    private synchronized DeviceStatus remove(DeviceRef request) throws IOException {
+        DeviceStatus removed = disconnect(request.name());
         Finding problem = gateway.removalProblem();
         if (problem != null) {
             throw new IOException(problem.line());
@@ -237,8 +273,18 @@ record DeviceApiHandler(
         return removed;
     }
 
+    /// Removes a device and runs a full pass, even if the caller stops waiting.
+    private DeviceStatus disconnect(String name) throws IOException {
+        return reconciler.callEvenIfLate(
+                () -> {
+                    DeviceStatus removed = status(gateway.devices.remove(name));
+                    reconciler.passNow();
+                    return removed;
+                });
+    }
+
     private DeviceStatus status(Device device) {
-        DeviceSessions.Session session = sessions.of(device);
+        DeviceSessions.Session session = gateway.sessions.of(device);
         Endpoint endpoint = session.endpoint();
         return new DeviceStatus(
                 device.name(),
@@ -246,9 +292,30 @@ record DeviceApiHandler(
                 device.network(),
                 device.publicKey().toBase64(),
                 endpoint == null ? null : endpoint.withoutSource().toString(),
-                session.ageSeconds(host.instant()),
+                session.ageSeconds(core.host().instant()),
                 session.rxBytes(),
                 session.txBytes(),
                 Objects.toString(device.expires(), null));
+    }
+
+    private void addMetrics(Scrape scrape) {
+        List<Device> all = core.map().get().local().devices();
+        scrape.add(DEVICES, all.size());
+        if (core.config().services().metricsPerPeer()) {
+            all.forEach(device -> addDevice(scrape, device));
+        }
+    }
+
+    private void addDevice(Scrape scrape, Device device) {
+        String name = device.name();
+        DeviceSessions.Session session = gateway.sessions.of(device);
+        Instant handshake = Objects.requireNonNullElse(session.handshake(), Instant.EPOCH);
+        scrape.info(DEVICE_INFO, name, device.address().toString(), device.network());
+        scrape.add(DEVICE_RECEIVE_BYTES_TOTAL, session.rxBytes(), name);
+        scrape.add(DEVICE_TRANSMIT_BYTES_TOTAL, session.txBytes(), name);
+        scrape.add(DEVICE_LAST_HANDSHAKE_SECONDS, handshake.getEpochSecond(), name);
+        if (device.expires() != null) {
+            scrape.add(DEVICE_EXPIRY_SECONDS, device.expires().getEpochSecond(), name);
+        }
     }
 }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.access;
+
+import java.util.List;
+import java.util.Map;
+import warren.agent.container.Container;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.Registry;
+import warren.agent.firewall.PacketFilter;
+import warren.agent.map.LiveMap;
+import warren.agent.metrics.Metric;
+import warren.agent.metrics.Scrape;
+
+/// Reports on this node's access rules. Thread-safe.
+public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange grants)
+        implements Feature {
+    private static final Metric REFUSED_PACKETS_TOTAL =
+            Metric.of(
+                    "warren_refused_packets_total",
+                    "Packets that the container's access rule refused",
+                    "container",
+                    "address");
+
+    @Override
+    public void register(Registry registry) {
+        registry.addFindings(Check.CONTAINERS, grants::problems);
+        registry.addMetrics(this::addRefused);
+    }
+
+    private void addRefused(Scrape scrape) {
+        List<Container> all =
+                map.get().local().containers().stream().filter(it -> it.rule() != null).toList();
+        Map<String, Long> refused =
+                filter.refused(all.stream().map(Container::hostInterface).toList());
+        for (Container container : all) {
+            Long packets = refused.get(container.hostInterface());
+            if (packets != null && !container.isUnnamed()) {
+                scrape.add(
+                        REFUSED_PACKETS_TOTAL,
+                        packets,
+                        container.title(),
+                        container.address().toString());
+            }
+        }
+    }
+}

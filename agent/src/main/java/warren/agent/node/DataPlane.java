@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import warren.agent.access.AccessControl;
+import warren.agent.access.AdmissionGate;
+import warren.agent.access.GrantExchange;
+import warren.agent.attach.Attachments;
+import warren.agent.config.AgentConfig;
+import warren.agent.container.Attacher;
+import warren.agent.container.ContainerRecovery;
+import warren.agent.container.Containers;
+import warren.agent.device.gateway.GatewayStep;
+import warren.agent.diagnostics.status.ContainerHealth;
+import warren.agent.diagnostics.status.PathFaults;
+import warren.agent.fastpath.steering.FastPathStep;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
+import warren.agent.firewall.NftRuleset;
+import warren.agent.host.Host;
+import warren.agent.key.KeyRotation;
+import warren.agent.map.LiveMap;
+import warren.agent.member.GossipLoop;
+import warren.agent.names.Names;
+import warren.agent.peer.KeyNotices;
+import warren.agent.peer.PathLoop;
+import warren.agent.reconcile.ContainerStep;
+import warren.agent.reconcile.FirewallStep;
+import warren.agent.reconcile.Pass;
+import warren.agent.reconcile.PeerStep;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.RecordPublisher;
+import warren.agent.reconcile.TrustedSubnets;
+import warren.agent.reconcile.TunnelStep;
+import warren.agent.store.RuntimeBackup;
+import warren.agent.store.StateDirectory;
+import warren.agent.tunnel.KeyOwners;
+import warren.agent.tunnel.Tunnel;
+import warren.agent.tunnel.TunnelKeys;
+import warren.agent.websocket.WebSocketService;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.probe.Probe;
+import warren.control.Finding;
+import warren.websocket.ProbePorts;
+
+/// Creates the parts of a node that make traffic flow: path discovery, DNS, and the reconciler
+/// with the steps of its passes.
+final class DataPlane implements Feature {
+    final AccessControl access;
+    final WebSocketService webSockets;
+    final PathLoop paths;
+    final KeyRotation keyRotation;
+    final Names names;
+    final GrantExchange grants;
+    final TrustedSubnets trusted;
+    final FastPathStep fastPath;
+    final GatewayStep gateway;
+    final RecordPublisher publisher;
+    final Reconciler reconciler;
+    final Attachments attachments;
+
+    private final NodeCore core;
+    private final Containers containers;
+    private final KeyOwners keyOwners;
+
+    DataPlane(NodeCore core, Attacher attacher) throws IOException {
+        this.core = core;
+        Host host = core.host();
+        AgentConfig config = core.config();
+        GossipLoop gossip = core.gossip();
+        LiveMap map = core.map();
+
+        containers = loadContainers(core, attacher);
+        RuntimeBackup backup = RuntimeBackup.in(config.runDirectory());
+        access = new AccessControl(core.files().directory(), backup, core.self(), host.random());
+        containers.avoid(gossip::pendingPeers);
+        containers.withhold(() -> access.granted(map.get()));
+        keyOwners = new KeyOwners(core.files());
+
+        var notices =
+                new KeyNotices(core.saved().identity(), host.random(), gossip::learn, this::wake);
+        webSockets = new WebSocketService(core, this::probePorts);
+        paths =
+                new PathLoop(
+                        host,
+                        core.cluster().id(),
+                        config.runDirectory().resolve("relay"),
+                        config.relayMbit(),
+                        core.socket(),
+                        webSockets,
+                        notices,
+                        this::wake);
+        Duration period = config.services().keyRotation().orElse(null);
+        keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
+
+        var gate = new AdmissionGate(host, map, core.socket(), access::inForce);
+        names = new Names(host, map, gossip, config.services().dnsIpv6(), gate::await);
+        grants = new GrantExchange(access, map, names, core.socket(), gate, host.random());
+
+        trusted =
+                new TrustedSubnets(
+                        config.trusted(), core.cluster().network().prefix(), core.settings());
+        var containerStep = new ContainerStep(containers, map, names);
+        fastPath =
+                new FastPathStep(host, core.kernel(), core.cluster(), config.services().fastPath());
+        gateway = new GatewayStep(core, containers);
+        publisher = new RecordPublisher(core, trusted, containers);
+        reconciler = newReconciler(containerStep);
+        attachments = new Attachments(host, map, containerStep, reconciler, access);
+        core.socket().subscribe(reconciler::receive);
+        gossip.names().onChange(reconciler::namesChanged);
+    }
+
+    private static Containers loadContainers(NodeCore core, Attacher attacher) throws IOException {
+        StateDirectory state = core.files().directory();
+        RandomGenerator random = core.host().random();
+        new ContainerRecovery(state, core.config().runDirectory(), core.saved(), random)
+                .run(core.kernel());
+        ClusterDescriptor cluster = core.cluster();
+        return new Containers(
+                state, attacher, cluster.id(), cluster.network(), core.self(), random);
+    }
+
+    private Reconciler newReconciler(ContainerStep step) {
+        Tunnel device = core.host().tunnel();
+        AgentConfig config = core.config();
+        var firewall =
+                new FirewallStep(
+                        core.kernel(),
+                        core.filter(),
+                        device,
+                        this::ports,
+                        config.served(),
+                        config.services().devicePort(),
+                        names::devicePort);
+        var keys = new TunnelKeys(core.saved().identity(), () -> core.gossip().keyring().secrets());
+        var tunnel =
+                new TunnelStep(
+                        device,
+                        core.kernel(),
+                        core.self(),
+                        core.saved().tunnelKey(),
+                        config.tunnelPort(),
+                        keys,
+                        keyOwners);
+        var peers = new PeerStep(core.host(), core.map(), paths, keyRotation, step, access, tunnel);
+        var pass = new Pass(core, publisher, step, access, firewall, peers, gateway, fastPath);
+        return new Reconciler(core, pass, peers, gateway, grants);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        LiveMap map = core.map();
+        registry.addFindings(Check.AGENT, this::agentProblems);
+        registry.addFindings(Check.AGENT, core.host()::outdatedProcesses);
+        registry.addFindings(Check.MEMBER, keyOwners::problems);
+        registry.addFindings(Check.ENDPOINT, publisher::problems);
+        registry.addFindings(Check.FIREWALL, core.filter()::problems);
+        registry.addFindings(Check.PATHS, paths::problems);
+        registry.addFindings(Check.PATHS, () -> PathFaults.detours(map.get()));
+        webSockets.register(registry);
+        if (core.config().services().forcesWebSocket()) {
+            registry.addFinding(Check.PATHS, () -> PathFaults.missingEntryPoint(map.get()));
+        }
+        registry.addFindings(
+                Check.CONTAINERS,
+                new ContainerHealth(core.host(), map, containers::unlinked)::problems);
+    }
+
+    /// A failed pass also explains why gossip cannot listen.
+    private List<Finding> agentProblems() {
+        List<Finding> found = reconciler.problems();
+        return found.isEmpty() ? core.gossip().listenProblems() : found;
+    }
+
+    private ProbePorts probePorts() {
+        NftRuleset.Ports open = ports();
+        return new ProbePorts(open.probes(), open.relay(), Probe.MAGIC);
+    }
+
+    private NftRuleset.Ports ports() {
+        NftRuleset.Ports ports = paths.ports(core.config().tunnelPort());
+        return core.config().services().forcesWebSocket() ? ports.onlyWebSocket() : ports;
+    }
+
+    private void wake() {
+        reconciler.wake();
+    }
+}

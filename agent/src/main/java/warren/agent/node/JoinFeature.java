@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.status.DuplicateNodes;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
+import warren.agent.host.Host;
+import warren.agent.invitation.Invitations;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.JoinServer;
+import warren.agent.member.MemberListener;
+import warren.agent.member.PendingPeerDialer;
+import warren.agent.reconcile.RecordPublisher;
+import warren.cluster.join.JoinToken;
+import warren.cluster.node.HostPort;
+import warren.control.Token;
+import warren.control.api.Routes;
+
+/// Lets other nodes join through this node, with a token or an invitation.
+final class JoinFeature implements Feature {
+    final Invitations invitations;
+    final JoinServer server;
+    private final NodeCore core;
+    private final RecordPublisher publisher;
+    private final PendingPeerDialer pendingDialer;
+
+    JoinFeature(NodeCore core, RecordPublisher publisher, MemberListener listener)
+            throws IOException {
+        this.core = core;
+        this.publisher = publisher;
+        Host host = core.host();
+        GossipLoop gossip = core.gossip();
+        Supplier<@Nullable String> exclusion = core.rejoiner()::exclusionReason;
+        pendingDialer = new PendingPeerDialer(host, gossip, core.rejoiner());
+        invitations =
+                new Invitations(
+                        host, core.saved(), core.files(), gossip, exclusion, publisher::localSeeds);
+        server = new JoinServer(host, core.saved(), gossip, exclusion, listener, invitations);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        invitations.register(registry);
+        registry.addRoute(Routes.TOKEN, _ -> new Token(token().encode()));
+        registry.addFindings(Check.MEMBER, () -> DuplicateNodes.sameName(core.gossip().view()));
+        registry.addFindings(Check.MEMBER, server::problems);
+        registry.addFindings(Check.MEMBER, pendingDialer::problems);
+    }
+
+    private JoinToken token() throws IOException {
+        List<HostPort> fallbacks = new ArrayList<>(publisher.localSeeds());
+        // The first seed is the address given to `join --via`, if any.
+        core.settings().current().seeds().stream().limit(1).forEach(fallbacks::add);
+        return server.token(fallbacks);
+    }
+
+    /// Expires invitations, reopens the join port and dials the peers that have yet to migrate.
+    void poll() {
+        invitations.poll();
+        server.open(core.config().joinPort());
+        pendingDialer.poll();
+    }
+}

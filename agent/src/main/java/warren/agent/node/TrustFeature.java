@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.util.List;
+import warren.agent.diagnostics.status.TrustMismatches;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
+import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.TrustedSubnets;
+import warren.control.Trust;
+import warren.control.TrustRequest;
+import warren.control.api.Routes;
+import warren.net.IpPrefix;
+
+/// Implements `warren trust`. Thread-safe.
+record TrustFeature(NodeCore core, TrustedSubnets trusted, Reconciler reconciler)
+        implements Feature {
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.TRUST, _ -> trust());
+        registry.addRoute(Routes.CHANGE_TRUST, this::trust);
+        registry.addFindings(Check.PATHS, () -> TrustMismatches.findings(core.gossip().view()));
+        registry.addFinding(
+                Check.PATHS, () -> TrustMismatches.vxlanBlocked(core.map().get(), core.filter()));
+    }
+
+    private Trust trust() {
+        List<IpPrefix> subnets = trusted.all();
+        return new Trust(
+                subnets.stream().map(IpPrefix::toString).toList(),
+                TrustMismatches.without(subnets, core.gossip().view()));
+    }
+
+    /// When this returns, this node exchanges no unencrypted packets on a removed subnet.
+    private Trust trust(TrustRequest request) throws IOException {
+        reconciler.trust(request);
+        reconciler.passNow();
+        return trust();
+    }
+}

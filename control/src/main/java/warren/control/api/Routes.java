@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control.api;
+
+import static warren.control.api.Route.Body.NONE;
+import static warren.control.api.Route.Body.array;
+import static warren.control.api.Route.Body.object;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import warren.control.AddressReport;
+import warren.control.AttachRequest;
+import warren.control.Attachment;
+import warren.control.ClusterContainer;
+import warren.control.CniSetup;
+import warren.control.ContainerRule;
+import warren.control.DetachRequest;
+import warren.control.Detachment;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.control.DeviceStatus;
+import warren.control.DockerNetwork;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
+import warren.control.Explanation;
+import warren.control.FastPathStatus;
+import warren.control.InitRequest;
+import warren.control.InvitationStatus;
+import warren.control.InviteRequest;
+import warren.control.JoinRequest;
+import warren.control.KeyStatus;
+import warren.control.LaggingNode;
+import warren.control.LeaveRequest;
+import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
+import warren.control.Membership;
+import warren.control.NetworkReport;
+import warren.control.NetworkRequest;
+import warren.control.NewDevice;
+import warren.control.NewInvitation;
+import warren.control.NodeRef;
+import warren.control.NodeRequest;
+import warren.control.PeerStatus;
+import warren.control.PingReport;
+import warren.control.ProtectedAttachRequest;
+import warren.control.RevokeRequest;
+import warren.control.SecretStatus;
+import warren.control.Status;
+import warren.control.Token;
+import warren.control.Trust;
+import warren.control.TrustRequest;
+import warren.control.WebSocketStatus;
+import warren.control.WhyRequest;
+import warren.control.api.Route.Body;
+import warren.control.api.Route.Empty;
+
+/// Every JSON route of the agent's API; `docs/api.md` describes them. An agent knows this list
+/// before it runs a node, so it can tell a premature request from an unknown route.
+public final class Routes {
+    private static final Duration QUICK = Duration.ofSeconds(20);
+
+    /// Requests that change the node may have to wait until the tunnel's process has started.
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
+
+    /// A join tries every endpoint of the token in turn, at most 10 s each.
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+
+    /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
+    private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final List<Route<?, ?>> ALL = new ArrayList<>();
+
+    public static final Route<InitRequest, Membership> INIT =
+            post("/v1/init", object(InitRequest.class), object(Membership.class), CHANGE_TIMEOUT);
+    public static final Route<JoinRequest, Membership> JOIN =
+            post("/v1/join", object(JoinRequest.class), object(Membership.class), JOIN_TIMEOUT);
+    public static final Route<LeaveRequest, Membership> LEAVE =
+            post("/v1/leave", object(LeaveRequest.class), object(Membership.class), LEAVE_TIMEOUT);
+
+    public static final Route<Empty, Token> TOKEN = get("/v1/token", object(Token.class), QUICK);
+    public static final Route<Empty, List<InvitationStatus>> INVITATIONS =
+            get("/v1/invitations", array(InvitationStatus.class), QUICK);
+    public static final Route<InviteRequest, NewInvitation> CREATE_INVITATION =
+            post(
+                    "/v1/invitations/create",
+                    object(InviteRequest.class),
+                    object(NewInvitation.class),
+                    QUICK);
+    public static final Route<RevokeRequest, InvitationStatus> REVOKE_INVITATION =
+            post(
+                    "/v1/invitations/revoke",
+                    object(RevokeRequest.class),
+                    object(InvitationStatus.class),
+                    QUICK);
+
+    public static final Route<Empty, SecretStatus> SECRET =
+            get("/v1/secret", object(SecretStatus.class), QUICK);
+    public static final Route<Empty, List<LaggingNode>> LAGGING_NODES =
+            get("/v1/secret/lagging", array(LaggingNode.class), QUICK);
+    public static final Route<Empty, SecretStatus> ROTATE_SECRET =
+            post("/v1/secret/rotate", NONE, object(SecretStatus.class), CHANGE_TIMEOUT);
+    public static final Route<NodeRequest, NodeRef> EVICT =
+            post("/v1/evict", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
+    public static final Route<NodeRequest, NodeRef> FORGET =
+            post("/v1/forget", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
+
+    public static final Route<Empty, KeyStatus> KEY =
+            get("/v1/key", object(KeyStatus.class), QUICK);
+    public static final Route<Empty, KeyStatus> ROTATE_KEY =
+            post("/v1/key/rotate", NONE, object(KeyStatus.class), CHANGE_TIMEOUT);
+
+    public static final Route<Empty, Endpoints> ENDPOINTS =
+            get("/v1/endpoints", object(Endpoints.class), QUICK);
+    public static final Route<EndpointRequest, Endpoints> SET_ENDPOINTS =
+            post(
+                    "/v1/endpoints",
+                    object(EndpointRequest.class),
+                    object(Endpoints.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<Empty, Trust> TRUST = get("/v1/trust", object(Trust.class), QUICK);
+    public static final Route<TrustRequest, Trust> CHANGE_TRUST =
+            post("/v1/trust", object(TrustRequest.class), object(Trust.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, FastPathStatus> FAST_PATH =
+            get("/v1/fast-path", object(FastPathStatus.class), QUICK);
+    public static final Route<Empty, WebSocketStatus> WEBSOCKET =
+            get("/v1/websocket", object(WebSocketStatus.class), QUICK);
+
+    public static final Route<Empty, Status> STATUS =
+            get("/v1/status", object(Status.class), QUICK);
+    public static final Route<Empty, List<PeerStatus>> PEERS =
+            get("/v1/peers", array(PeerStatus.class), QUICK);
+    public static final Route<Empty, AddressReport> ADDRESSES =
+            get("/v1/addresses", object(AddressReport.class), QUICK);
+    public static final Route<WhyRequest, Explanation> WHY =
+            post("/v1/why", object(WhyRequest.class), object(Explanation.class), QUICK);
+    public static final Route<MatrixRequest, List<MatrixRow>> MATRIX =
+            post("/v1/matrix", object(MatrixRequest.class), array(MatrixRow.class), QUICK);
+    public static final Route<NodeRequest, PingReport> PING =
+            post("/v1/ping", object(NodeRequest.class), object(PingReport.class), QUICK);
+    public static final Route<Empty, Explanation> DOCTOR =
+            get("/v1/doctor", object(Explanation.class), QUICK);
+
+    public static final Route<Empty, List<ClusterContainer>> CONTAINERS =
+            get("/v1/containers", array(ClusterContainer.class), QUICK);
+    public static final Route<AttachRequest, Attachment> ATTACH =
+            post(
+                    "/v1/attach",
+                    object(AttachRequest.class),
+                    object(Attachment.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<ProtectedAttachRequest, Attachment> ATTACH_PROTECTED =
+            post(
+                    "/v1/attach/protected",
+                    object(ProtectedAttachRequest.class),
+                    object(Attachment.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<DetachRequest, Detachment> DETACH =
+            post(
+                    "/v1/detach",
+                    object(DetachRequest.class),
+                    object(Detachment.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<Empty, List<ContainerRule>> RULES =
+            get("/v1/rules", array(ContainerRule.class), CHANGE_TIMEOUT);
+
+    public static final Route<Empty, DockerNetwork> ENABLE_DOCKER =
+            post("/v1/docker/enable", NONE, object(DockerNetwork.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, DockerNetwork> DISABLE_DOCKER =
+            post("/v1/docker/disable", NONE, object(DockerNetwork.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, CniSetup> ENABLE_CNI =
+            post("/v1/cni/enable", NONE, object(CniSetup.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, CniSetup> DISABLE_CNI =
+            post("/v1/cni/disable", NONE, object(CniSetup.class), CHANGE_TIMEOUT);
+
+    public static final Route<Empty, NetworkReport> NETWORKS =
+            get("/v1/networks", object(NetworkReport.class), QUICK);
+    public static final Route<NetworkRequest, NetworkReport> CREATE_NETWORK =
+            post(
+                    "/v1/networks/create",
+                    object(NetworkRequest.class),
+                    object(NetworkReport.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<NetworkRequest, NetworkReport> REMOVE_NETWORK =
+            post(
+                    "/v1/networks/remove",
+                    object(NetworkRequest.class),
+                    object(NetworkReport.class),
+                    CHANGE_TIMEOUT);
+
+    public static final Route<Empty, List<DeviceStatus>> DEVICES =
+            get("/v1/devices", array(DeviceStatus.class), QUICK);
+    public static final Route<DeviceRequest, NewDevice> ADD_DEVICE =
+            post(
+                    "/v1/devices/add",
+                    object(DeviceRequest.class),
+                    object(NewDevice.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<DeviceRef, DeviceStatus> REMOVE_DEVICE =
+            post(
+                    "/v1/devices/remove",
+                    object(DeviceRef.class),
+                    object(DeviceStatus.class),
+                    CHANGE_TIMEOUT);
+
+    private Routes() {}
+
+    public static List<Route<?, ?>> all() {
+        return List.copyOf(ALL);
+    }
+
+    private static <R> Route<Empty, R> get(String path, Body<R> response, Duration timeout) {
+        return declare(new Route<>("GET", path, NONE, response, timeout));
+    }
+
+    private static <Q, R> Route<Q, R> post(
+            String path, Body<Q> request, Body<R> response, Duration timeout) {
+        return declare(new Route<>("POST", path, request, response, timeout));
+    }
+
+    private static <Q, R> Route<Q, R> declare(Route<Q, R> route) {
+        ALL.add(route);
+        return route;
+    }
+}
