@@ -51,35 +51,36 @@ final class ArchitectureTest {
             cluster.network may use node store
             cluster.gossip may use node secret join network
             agent.api may use
-            agent.config may use
             agent.problem may use
+            agent.setting may use
             agent.kernel may use problem
             agent.process may use problem
             agent.store may use problem
+            agent.config may use setting
             agent.fastpath may use kernel
             agent.metrics may use api problem kernel
             agent.firewall may use problem kernel process
             agent.container may use problem kernel store
-            agent.tunnel may use config problem kernel process store
+            agent.tunnel may use problem kernel process store config
             agent.device may use problem kernel store container
             agent.dns may use problem kernel firewall container
             agent.migration may use store container
             agent.host may use kernel process fastpath firewall container tunnel dns
             agent.member may use problem store host
-            agent.port may use config problem kernel dns host
+            agent.port may use problem kernel config dns host
             agent.map may use problem kernel container device member
-            agent.feature may use api config kernel store metrics firewall host member map
+            agent.feature may use api kernel store config metrics firewall host member map
             agent.peer may use problem kernel firewall tunnel host map
-            agent.fastpath.steering may use config problem kernel fastpath firewall container host map feature
+            agent.fastpath.steering may use problem kernel config fastpath firewall container host map feature
             agent.invitation may use api problem store host member feature
-            agent.names may use config problem kernel metrics container device dns host member map feature
+            agent.names may use problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host map peer
             agent.key may use problem store metrics tunnel host member feature peer
-            agent.websocket may use config problem kernel store host member feature peer
+            agent.websocket may use problem kernel store config host member feature peer
             agent.access may use problem store metrics firewall container host map feature names
-            agent.device.gateway may use config problem kernel metrics firewall container tunnel device host port map feature peer names
+            agent.device.gateway may use problem kernel config metrics firewall container tunnel device host port map feature peer names
             agent.diagnostics.status may use problem kernel firewall container host member map feature peer diagnostics.remote websocket
-            agent.reconcile may use config problem kernel store firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
+            agent.reconcile may use problem kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container device host member map feature names diagnostics.status
             agent.diagnostics.why may use problem kernel container device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use problem kernel container host map feature access reconcile

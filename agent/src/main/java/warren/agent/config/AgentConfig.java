@@ -4,12 +4,12 @@ package warren.agent.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import warren.control.text.UserText;
+import warren.agent.setting.SettingValues;
+import warren.agent.setting.Settings;
 import warren.net.IpPrefix;
-import warren.tunnel.relay.RelayOptions;
 
 /// Where an agent keeps its files, and which ports it uses. Immutable. The defaults suit a machine
 /// with one node. `/etc/warren/agent.conf` overrides them, and options of `warren agent` override
@@ -43,9 +43,9 @@ public record AgentConfig(
     /// The configuration file that the documentation names.
     public static final Path FILE = Path.of("/etc/warren/agent.conf");
 
-    public static final String DEFAULT_INTERFACE = "wg0";
-    public static final int DEFAULT_TUNNEL_PORT = 51820;
-    public static final int DEFAULT_JOIN_PORT = 51821;
+    public static final String DEFAULT_INTERFACE = Settings.DEFAULT_INTERFACE;
+    public static final int DEFAULT_TUNNEL_PORT = Settings.DEFAULT_PORT;
+    public static final int DEFAULT_JOIN_PORT = Settings.DEFAULT_JOIN_PORT;
 
     public AgentConfig {
         trusted = List.copyOf(trusted);
@@ -79,17 +79,33 @@ public record AgentConfig(
     }
 
     public static AgentConfig standard() {
+        return of(new SettingValues());
+    }
+
+    /// The settings that are components are left out of `services`, where they could go stale.
+    static AgentConfig of(SettingValues values) {
         return new AgentConfig(
                 Path.of("/var/lib/warren"),
                 Path.of("/run/warren"),
                 Path.of("/run/wireguard"),
-                DEFAULT_INTERFACE,
-                DEFAULT_TUNNEL_PORT,
-                DEFAULT_JOIN_PORT,
-                List.of(),
-                null,
-                RelayOptions.MBIT,
-                List.of());
+                values.get(Settings.INTERFACE),
+                values.get(Settings.PORT),
+                values.get(Settings.JOIN_PORT),
+                values.get(Settings.TRUST),
+                values.get(Settings.TUNNEL)
+                        .map(it -> TunnelKind.valueOf(it.toUpperCase(Locale.ROOT)))
+                        .orElse(null),
+                values.get(Settings.RELAY),
+                values.get(Settings.SERVE),
+                new ServiceSettings(
+                        values.without(
+                                Settings.INTERFACE,
+                                Settings.PORT,
+                                Settings.JOIN_PORT,
+                                Settings.TRUST,
+                                Settings.TUNNEL,
+                                Settings.RELAY,
+                                Settings.SERVE)));
     }
 
     /// The standard configuration with the changes from the file, if it exists.
@@ -102,46 +118,12 @@ public record AgentConfig(
         return ConfigFile.parse(file.toString(), ConfigFile.read(file));
     }
 
-    /// @throws IllegalArgumentException saying what is wrong with the key or the value
-    AgentConfig with(String key, String value) {
-        if (key.equals("gossip-port")) {
-            return this; // obsolete, but older files may set it
-        }
-        String word = UserText.keyword(value);
-        return switch (key) {
-            case "interface" -> withInterface(parseInterface(value));
-            case "port" -> withTunnelPort(port(value));
-            case "join-port" -> withJoinPort(port(value));
-            case "trust" -> withTrusted(value);
-            case "tunnel" ->
-                    switch (word) {
-                        case "kernel" -> withTunnel(TunnelKind.KERNEL);
-                        case "userspace" -> withTunnel(TunnelKind.USERSPACE);
-                        default ->
-                                throw new IllegalArgumentException("expected kernel or userspace");
-                    };
-            case "relay" ->
-                    switch (word) {
-                        case "on" -> withRelay(RelayOptions.MBIT);
-                        case "off" -> withRelay(0);
-                        default -> withRelay(relayLimit(value));
-                    };
-            case "serve" -> withServed(value);
-            default ->
-                    with(stateDirectory, runDirectory, tunnelDirectory, services.with(key, value));
-        };
-    }
-
     /// The same with all files in one directory.
     public AgentConfig under(Path root) {
-        return with(root.resolve("state"), root.resolve("run"), root.resolve("tunnel"), services);
-    }
-
-    private AgentConfig with(Path state, Path run, Path sockets, ServiceSettings changed) {
         return new AgentConfig(
-                state,
-                run,
-                sockets,
+                root.resolve("state"),
+                root.resolve("run"),
+                root.resolve("tunnel"),
                 interfaceName,
                 tunnelPort,
                 joinPort,
@@ -149,63 +131,26 @@ public record AgentConfig(
                 tunnel,
                 relayMbit,
                 served,
-                changed);
+                services);
     }
 
     public AgentConfig withInterface(String name) {
-        return with(name, tunnelPort, joinPort, trusted, tunnel, relayMbit, served);
+        return with(name, tunnelPort, joinPort, tunnel);
     }
 
     public AgentConfig withTunnelPort(int port) {
-        return with(interfaceName, port, joinPort, trusted, tunnel, relayMbit, served);
+        return with(interfaceName, port, joinPort, tunnel);
     }
 
     public AgentConfig withJoinPort(int port) {
-        return with(interfaceName, tunnelPort, port, trusted, tunnel, relayMbit, served);
-    }
-
-    private AgentConfig withTrusted(String value) {
-        List<String> subnets = UserText.list(value);
-        if (subnets.isEmpty() || subnets.contains("")) {
-            throw new IllegalArgumentException(
-                    "expected subnets, such as 10.0.0.0/24, 10.0.1.0/24");
-        }
-        List<IpPrefix> all = new ArrayList<>(trusted);
-        subnets.forEach(subnet -> all.add(TrustedSubnet.parse(subnet)));
-        return with(interfaceName, tunnelPort, joinPort, all, tunnel, relayMbit, served);
+        return with(interfaceName, tunnelPort, port, tunnel);
     }
 
     public AgentConfig withTunnel(TunnelKind kind) {
-        return with(interfaceName, tunnelPort, joinPort, trusted, kind, relayMbit, served);
+        return with(interfaceName, tunnelPort, joinPort, kind);
     }
 
-    private AgentConfig withRelay(int mbit) {
-        return with(interfaceName, tunnelPort, joinPort, trusted, tunnel, mbit, served);
-    }
-
-    private AgentConfig withServed(String value) {
-        List<String> items = UserText.list(value);
-        if (!items.stream().allMatch(AgentConfig::isPort)) {
-            throw new IllegalArgumentException("expected ports, such as 9100, 5432");
-        }
-        // The space in `9 100` may be a thousands separator, and a wrong guess would open ports.
-        String joined = String.join("", items);
-        if (value.matches("[0-9]{1,2} [0-9]{3}") && isPort(joined)) {
-            throw new IllegalArgumentException(
-                    "expected ports; write either " + joined + " or " + String.join(", ", items));
-        }
-        List<Integer> ports = items.stream().map(Integer::valueOf).toList();
-        return with(interfaceName, tunnelPort, joinPort, trusted, tunnel, relayMbit, ports);
-    }
-
-    private AgentConfig with(
-            String link,
-            int port,
-            int join,
-            List<IpPrefix> subnets,
-            @Nullable TunnelKind kind,
-            int mbit,
-            List<Integer> open) {
+    private AgentConfig with(String link, int port, int join, @Nullable TunnelKind kind) {
         return new AgentConfig(
                 stateDirectory,
                 runDirectory,
@@ -213,42 +158,14 @@ public record AgentConfig(
                 link,
                 port,
                 join,
-                subnets,
+                trusted,
                 kind,
-                mbit,
-                open,
+                relayMbit,
+                served,
                 services);
     }
 
     public Path socket() {
         return runDirectory.resolve("agent.sock");
-    }
-
-    /// Accepts the names that the kernel accepts and that need no quoting.
-    private static String parseInterface(String text) {
-        if (!text.matches("[A-Za-z][A-Za-z0-9_.-]{0,14}")) {
-            throw new IllegalArgumentException(
-                    "expected a letter, then up to 14 letters, digits, '_', '.' or '-'");
-        }
-        return text;
-    }
-
-    private static int relayLimit(String text) {
-        if (!text.matches("[1-9][0-9]{0,5}")) {
-            throw new IllegalArgumentException("expected on, off or Mbit/s from 1 to 999999");
-        }
-        return Integer.parseInt(text);
-    }
-
-    static int port(String text) {
-        if (!isPort(text)) {
-            throw new IllegalArgumentException("expected a number from 1 to 65535");
-        }
-        return Integer.parseInt(text);
-    }
-
-    private static boolean isPort(String text) {
-        int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
-        return port >= 1 && port <= 65535;
     }
 }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import warren.agent.setting.SettingValues;
+import warren.agent.setting.Settings;
 import warren.control.text.UserText;
 
 /// The syntax of `agent.conf`: encoding, comments and `key = value` lines.
@@ -44,7 +46,7 @@ final class ConfigFile {
     }
 
     static AgentConfig parse(String file, List<String> lines) throws IOException {
-        AgentConfig config = AgentConfig.standard();
+        SettingValues values = new SettingValues();
         List<String> problems = new ArrayList<>();
         int settings = 0;
         for (int i = 0; i < lines.size(); i++) {
@@ -57,7 +59,7 @@ final class ConfigFile {
                 throw new IOException(file + ": more than " + MAX_SETTINGS + " settings");
             }
             try {
-                config = apply(config, line, text);
+                values = apply(values, line, text);
             } catch (IllegalArgumentException e) {
                 if (problems.size() == MAX_PROBLEMS) {
                     problems.add("and more");
@@ -74,6 +76,7 @@ final class ConfigFile {
                                 + ")");
             }
         }
+        AgentConfig config = AgentConfig.of(values);
         if (config.services().forcesWebSocket() && config.services().webSocket() != null) {
             problems.add(
                     "`transport = websocket` conflicts with `websocket`"
@@ -86,7 +89,7 @@ final class ConfigFile {
     }
 
     /// @param text the cleaned form of `line`
-    private static AgentConfig apply(AgentConfig config, String line, String text) {
+    private static SettingValues apply(SettingValues values, String line, String text) {
         if (line.length() > MAX_LINE) {
             throw new IllegalArgumentException("longer than " + MAX_LINE + " characters");
         }
@@ -98,10 +101,14 @@ final class ConfigFile {
                 UserText.value(text.substring(0, equals))
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
+        if (key.equals("gossip-port")) {
+            return values; // obsolete, but older files may set it
+        }
         String literal = UserText.unquote(line.substring(line.indexOf('=') + 1).strip());
         // Any character can be part of a file name.
         boolean isPath = literal.startsWith("/") || literal.startsWith("unix:///");
-        return config.with(key, isPath ? literal : UserText.value(text.substring(equals + 1)));
+        return values.with(
+                Settings.named(key), isPath ? literal : UserText.value(text.substring(equals + 1)));
     }
 
     private static String withoutComment(String line) {

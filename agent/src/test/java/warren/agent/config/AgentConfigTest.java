@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import warren.agent.setting.Settings;
 
 class AgentConfigTest {
     @Test
@@ -82,7 +83,9 @@ class AgentConfigTest {
     void anAbbreviationSuggestsItsSetting() {
         assertEquals(
                 "the closest is websocket-certificate",
-                SettingNames.describeUnknown("websocket-cert").split("; ", -1)[1]);
+                assertThrows(IllegalArgumentException.class, () -> Settings.named("websocket-cert"))
+                        .getMessage()
+                        .split("; ", -1)[1]);
     }
 
     @Test
@@ -114,7 +117,7 @@ class AgentConfigTest {
                         "line 5: tunnel = vxlan (expected kernel or userspace)",
                         "line 6: trust = 10.0.0.0/8 (10.0.0.0/8 is wider than a /16)",
                         "line 7: colour = red (unknown setting; the closest is websocket-url; valid settings are "
-                                + String.join(", ", SettingNames.ALL)
+                                + String.join(", ", Settings.names())
                                 + ")",
                         "line 8: nonsense (expected key = value)"),
                 e.getMessage());

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.setting.Settings;
 
 final class ConfigFileTest {
     /// A key, its clean value, and other spellings of the value.
@@ -90,7 +91,7 @@ final class ConfigFileTest {
 
     @Test
     void suggestsTheSettingForTransposedLetters() {
-        for (String name : SettingNames.ALL) {
+        for (String name : Settings.names()) {
             for (int i = 1; i < name.length(); i++) {
                 String typo =
                         name.substring(0, i - 1)
@@ -128,7 +129,7 @@ final class ConfigFileTest {
 
     @Test
     void everySettingSaysWhatItExpects() {
-        SettingNames.ALL.stream()
+        Settings.names().stream()
                 .filter(name -> !name.equals("proxy"))
                 .forEach(name -> assertRefused(name + " =", "(expected "));
         assertRefused("port = 5183O", "(expected a number from 1 to 65535)");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.config;
+package warren.agent.setting;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,30 +8,7 @@ import java.util.function.ToDoubleFunction;
 
 /// Suggests a setting in place of an unknown one.
 final class SettingNames {
-    static final List<String> ALL =
-            List.of(
-                    "interface",
-                    "port",
-                    "join-port",
-                    "device-port",
-                    "trust",
-                    "tunnel",
-                    "relay",
-                    "websocket",
-                    "websocket-url",
-                    "websocket-certificate",
-                    "websocket-key",
-                    "proxy",
-                    "transport",
-                    "serve",
-                    "fast-path",
-                    "allow-overlap",
-                    "dns-ipv6",
-                    "docker-socket",
-                    "key-rotation",
-                    "secret-rotation",
-                    "metrics",
-                    "metrics-per-peer");
+    private static final List<String> ALL = Settings.names();
 
     private static final int MAX_COMPARED = 64;
 

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.setting;
+
+import static warren.agent.setting.SettingParsers.oneOf;
+import static warren.agent.setting.SettingParsers.orOff;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import warren.net.Endpoint;
+import warren.net.IpPrefix;
+import warren.net.WebSocketUrl;
+import warren.tunnel.relay.RelayOptions;
+
+/// Every setting, with its type, default and syntax; `docs/configuration.md` describes them.
+/// The agent checks the whole file against this list before any feature exists.
+public final class Settings {
+    // The exported API needs these defaults as compile-time constants.
+    public static final String DEFAULT_INTERFACE = "wg0";
+    public static final int DEFAULT_PORT = 51820;
+    public static final int DEFAULT_JOIN_PORT = 51821;
+
+    private static final Map<String, Setting<?>> ALL = new LinkedHashMap<>();
+
+    public static final Setting<String> INTERFACE =
+            declare("interface", DEFAULT_INTERFACE, SettingParsers::interfaceName);
+    public static final Setting<Integer> PORT = declare("port", DEFAULT_PORT, SettingParsers::port);
+    public static final Setting<Integer> JOIN_PORT =
+            declare("join-port", DEFAULT_JOIN_PORT, SettingParsers::port);
+    public static final Setting<Integer> DEVICE_PORT =
+            declare("device-port", 51823, SettingParsers::port);
+    public static final Setting<List<IpPrefix>> TRUST =
+            declare(new Setting<List<IpPrefix>>("trust", List.of(), SettingParsers::moreSubnets));
+    public static final Setting<Optional<String>> TUNNEL =
+            optional("tunnel", oneOf("kernel", "userspace"));
+    public static final Setting<Integer> RELAY =
+            declare("relay", RelayOptions.MBIT, SettingParsers::relayMbit);
+    public static final Setting<Optional<Endpoint>> WEBSOCKET =
+            declare("websocket", Optional.empty(), orOff(SettingParsers::listener));
+    public static final Setting<Optional<WebSocketUrl>> WEBSOCKET_URL =
+            optional("websocket-url", SettingParsers::url);
+    public static final Setting<Optional<Path>> WEBSOCKET_CERTIFICATE =
+            optional("websocket-certificate", SettingParsers::file);
+    public static final Setting<Optional<Path>> WEBSOCKET_KEY =
+            optional("websocket-key", SettingParsers::file);
+    public static final Setting<Optional<String>> PROXY = optional("proxy", SettingParsers::proxy);
+    public static final Setting<String> TRANSPORT =
+            declare("transport", "auto", oneOf("auto", "websocket"));
+    public static final Setting<List<Integer>> SERVE =
+            declare("serve", List.of(), SettingParsers::ports);
+    public static final Setting<String> FAST_PATH =
+            declare("fast-path", "auto", oneOf("auto", "on", "off"));
+    public static final Setting<Boolean> ALLOW_OVERLAP =
+            declare("allow-overlap", false, SettingParsers::onOrOff);
+    public static final Setting<String> DNS_IPV6 =
+            declare("dns-ipv6", "auto", oneOf("auto", "on", "off"));
+    public static final Setting<Optional<Path>> DOCKER_SOCKET =
+            optional("docker-socket", SettingParsers::socket);
+    public static final Setting<Optional<Duration>> KEY_ROTATION =
+            declare(
+                    "key-rotation",
+                    Optional.of(Duration.ofDays(30)),
+                    orOff(SettingParsers::interval));
+    public static final Setting<Optional<Duration>> SECRET_ROTATION =
+            declare("secret-rotation", Optional.empty(), orOff(SettingParsers::interval));
+    public static final Setting<Optional<Endpoint>> METRICS =
+            declare("metrics", Optional.empty(), orOff(SettingParsers::endpoint));
+    public static final Setting<Boolean> METRICS_PER_PEER =
+            declare("metrics-per-peer", true, SettingParsers::onOrOff);
+
+    private Settings() {}
+
+    public static List<String> names() {
+        return List.copyOf(ALL.keySet());
+    }
+
+    /// @throws IllegalArgumentException naming the closest setting, if none has this name
+    public static Setting<?> named(String name) {
+        Setting<?> setting = ALL.get(name);
+        if (setting == null) {
+            throw new IllegalArgumentException(SettingNames.describeUnknown(name));
+        }
+        return setting;
+    }
+
+    private static <T> Setting<Optional<T>> optional(String name, Function<String, T> parser) {
+        return declare(name, Optional.empty(), text -> Optional.of(parser.apply(text)));
+    }
+
+    private static <T> Setting<T> declare(String name, T unset, Function<String, T> parser) {
+        return declare(new Setting<T>(name, unset, (_, text) -> parser.apply(text)));
+    }
+
+    private static <T> Setting<T> declare(Setting<T> setting) {
+        ALL.put(setting.name(), setting);
+        return setting;
+    }
+}
