@@ -10,6 +10,7 @@ const [node, ...peers] = Array.from({ length: 1000 }, (_, i) => ({
 }));
 Object.assign(peers.at(-1), { name: `z${MARKUP}`, state: 'dead' });
 const OLD_AGENT = '2';
+const kinds = ['direct', 'vxlan', 'websocket', 'relayed'];
 const paths = { 0: 'direct', 1: 'vxlan', 2: 'websocket, relayed by n1', 3: `relayed by ${MARKUP}` };
 const asked = new Set();
 const steps = [
@@ -25,7 +26,7 @@ const api = {
   why: (query) => ({ good: true, verdict: `${query} ${MARKUP} from this node`, steps }),
   matrix(query) {
     query.forEach((id) => asked.add(id));
-    const cells = query.getAll('column').map((id) => ({ id, path: paths[id] ?? 'none', down: id === '999' }));
+    const cells = query.getAll('column').map((id) => ({ id, path: paths[id] ?? 'none', pathInfo: { kind: kinds[id] ?? 'none' }, down: id === '999' }));
     return query.getAll('row').filter((id) => id !== OLD_AGENT).map((id) => ({ id, cells, findings: id === '1' ? [finding] : [] }));
   },
 };

@@ -15,6 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.RefusedException;
+import warren.control.api.AgentClient;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
@@ -72,7 +73,7 @@ final class ContainersCommand {
                         Objects.requireNonNullElse(rule.allow(), "?"));
             }
         } catch (RefusedException e) {
-            if (!e.problem().error().contains("no such")) {
+            if (!AgentClient.isUnknownRoute(e)) {
                 throw e;
             }
         }

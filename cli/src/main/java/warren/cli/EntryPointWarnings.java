@@ -9,29 +9,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.MatrixRequest;
-import warren.control.MatrixRow;
 import warren.control.MatrixRow.Cell;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
-import warren.net.Endpoint;
-import warren.net.IpAddress;
-import warren.websocket.Loopback;
+import warren.control.api.AgentClient;
+import warren.control.api.PathInfo;
+import warren.control.api.PeerDetail;
+import warren.control.api.Routes;
+import warren.control.api.RowDetail;
 
 /// Warns when a command affects nodes that depend on an entry point. A warning never fails the
 /// command.
 final class EntryPointWarnings {
-    /// The path between an entry point and its client, as either end reports it.
-    private static final String WEBSOCKET = "websocket";
-
-    private static final Pattern LOOPBACK = Pattern.compile("(127[.0-9]+):" + Loopback.PORT);
 
     private EntryPointWarnings() {}
 
@@ -53,30 +48,29 @@ final class EntryPointWarnings {
     /// @param evicted a name or the start of an ID; null if this node leaves
     static void warnOfRemoval(@Nullable String evicted, Console console) {
         try {
-            ControlClient agent = console.client();
-            List<PeerStatus> peers = agent.peers();
-            List<PeerStatus> matches =
+            AgentClient agent = console.agent();
+            List<PeerDetail> peers = agent.call(Routes.PEERS);
+            List<PeerDetail> matches =
                     peers.stream()
-                            .filter(
-                                    it ->
-                                            evicted != null
-                                                    && (it.name().equalsIgnoreCase(evicted)
-                                                            || it.id().startsWith(evicted)))
+                            .filter(it -> evicted != null && isMeant(it.peer(), evicted))
                             .toList();
             boolean forwards =
                     evicted == null
-                            ? peers.stream().anyMatch(it -> role(it) == Loopback.Role.CLIENT)
+                            ? peers.stream()
+                                    .anyMatch(
+                                            it -> it.pathInfo().peerRole() == PathInfo.Role.CLIENT)
                             : matches.size() == 1 && forwards(matches.getFirst(), peers);
-            NodeStatus self = forwards ? agent.status().node() : null;
+            NodeStatus self = forwards ? agent.call(Routes.STATUS).node() : null;
             if (self == null) {
                 return;
             }
             Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
             peers.stream()
+                    .map(PeerDetail::peer)
                     .filter(it -> !it.state().equals("left"))
                     .forEach(it -> names.put(it.id(), it.name()));
-            String removed = evicted == null ? self.id() : matches.getFirst().id();
-            String name = evicted == null ? self.name() : matches.getFirst().name();
+            String removed = evicted == null ? self.id() : matches.getFirst().peer().id();
+            String name = evicted == null ? self.name() : matches.getFirst().peer().name();
             names.remove(removed);
             Set<String> clients = connected(agent, names.keySet(), Set.of(removed), _ -> true);
             clients.removeAll(connected(agent, clients, names.keySet(), it -> !it.down()));
@@ -94,51 +88,51 @@ final class EntryPointWarnings {
         }
     }
 
-    /// Whether the node is this node's entry point, or relays to another peer. A client does
-    /// neither.
-    private static boolean forwards(PeerStatus node, List<PeerStatus> peers) {
-        return role(node) == Loopback.Role.TUNNEL
-                || peers.stream().anyMatch(it -> it.path().endsWith("relayed by " + node.name()));
+    private static boolean isMeant(PeerStatus peer, String nameOrId) {
+        return peer.name().equalsIgnoreCase(nameOrId) || peer.id().startsWith(nameOrId);
     }
 
-    private static Loopback.@Nullable Role role(PeerStatus peer) {
-        String endpoint = peer.endpoint();
-        if (endpoint == null || !peer.path().equals(WEBSOCKET)) {
-            return null;
-        }
-        Matcher local = LOOPBACK.matcher(endpoint);
-        return local.matches()
-                ? Loopback.role(Endpoint.of(IpAddress.parse(local.group(1)), Loopback.PORT))
-                : null;
+    /// Whether the node is this node's entry point, or relays to another peer. A client does
+    /// neither.
+    private static boolean forwards(PeerDetail node, List<PeerDetail> peers) {
+        return node.pathInfo().peerRole() == PathInfo.Role.ENTRY_POINT
+                || peers.stream().anyMatch(it -> node.peer().name().equals(it.pathInfo().relay()));
     }
 
     /// The IDs of those `nodes` that have a WebSocket path to any of the `targets`. Both ends are
     /// asked, because a busy node may not respond in time.
     private static Set<String> connected(
-            ControlClient agent, Set<String> nodes, Set<String> targets, Predicate<Cell> counts)
+            AgentClient agent, Set<String> nodes, Set<String> targets, Predicate<Cell> counts)
             throws IOException {
-        Predicate<Cell> wanted = counts.and(it -> it.path().equals(WEBSOCKET));
         Set<String> found = new TreeSet<>();
-        for (MatrixRow row : matrix(agent, nodes, targets)) {
-            if (row.cells().stream().anyMatch(wanted.and(it -> targets.contains(it.id())))) {
+        for (RowDetail row : matrix(agent, nodes, targets)) {
+            if (connections(row).anyMatch(counts.and(it -> targets.contains(it.id())))) {
                 found.add(row.id());
             }
         }
-        for (MatrixRow row : matrix(agent, targets, nodes)) {
+        for (RowDetail row : matrix(agent, targets, nodes)) {
             if (targets.contains(row.id())) {
-                row.cells().stream().filter(wanted).map(Cell::id).forEach(found::add);
+                connections(row).filter(counts).map(Cell::id).forEach(found::add);
             }
         }
         found.retainAll(nodes);
         return found;
     }
 
-    private static List<MatrixRow> matrix(ControlClient agent, Set<String> from, Set<String> to)
+    /// The paths between an entry point and its client.
+    private static Stream<Cell> connections(RowDetail row) {
+        return row.cells().stream()
+                .filter(it -> it.pathInfo().kind() == PathInfo.Kind.WEBSOCKET)
+                .filter(it -> it.pathInfo().relay() == null)
+                .map(RowDetail.CellDetail::cell);
+    }
+
+    private static List<RowDetail> matrix(AgentClient agent, Set<String> from, Set<String> to)
             throws IOException {
-        List<MatrixRow> all = new ArrayList<>();
+        List<RowDetail> all = new ArrayList<>();
         for (List<String> rows : pages(from)) {
             for (List<String> columns : pages(to)) {
-                all.addAll(agent.matrix(new MatrixRequest(rows, columns)));
+                all.addAll(agent.call(Routes.MATRIX, new MatrixRequest(rows, columns)));
             }
         }
         return all;

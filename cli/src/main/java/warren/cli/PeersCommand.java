@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import warren.control.Message;
-import warren.control.PeerStatus;
+import warren.control.api.PeerDetail;
+import warren.control.api.Routes;
 
 /// `warren peers`: the other nodes, and how this one reaches them.
 final class PeersCommand {
@@ -22,15 +23,16 @@ final class PeersCommand {
     private static int run(Arguments arguments, Console console) throws IOException {
         boolean json = arguments.has(Option.JSON);
         if (arguments.has(Watch.OPTION)) {
-            return Watch.run(console, json, out -> print(console.client().peers(), json, out));
+            return Watch.run(
+                    console, json, out -> print(console.agent().call(Routes.PEERS), json, out));
         }
-        print(console.client().peers(), json, console.out());
+        print(console.agent().call(Routes.PEERS), json, console.out());
         return Exit.DONE;
     }
 
-    private static void print(List<PeerStatus> peers, boolean json, PrintStream out) {
+    private static void print(List<PeerDetail> peers, boolean json, PrintStream out) {
         if (json) {
-            out.println(Message.jsonText(peers));
+            out.println(Message.jsonText(peers.stream().map(PeerDetail::peer).toList()));
         } else {
             PeersText.print(peers, out);
         }

@@ -5,6 +5,8 @@ import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.PeerStatus;
+import warren.control.api.PathInfo;
+import warren.control.api.PeerDetail;
 
 /// Formats `warren peers` as text.
 final class PeersText {
@@ -13,7 +15,7 @@ final class PeersText {
 
     private PeersText() {}
 
-    static void print(List<PeerStatus> peers, PrintStream out) {
+    static void print(List<PeerDetail> peers, PrintStream out) {
         if (peers.isEmpty()) {
             out.println("No peers: this is the only node in the cluster.");
             return;
@@ -32,8 +34,9 @@ final class PeersText {
                         "VERSION",
                         "CAPABILITIES",
                         "BLOCKS");
-        for (PeerStatus peer : peers) {
-            String endpoint = shownEndpoint(peer.path(), peer.endpoint());
+        for (PeerDetail detail : peers) {
+            PeerStatus peer = detail.peer();
+            String endpoint = shownEndpoint(detail.pathInfo(), peer.endpoint());
             table.add(
                     peer.name(),
                     peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),
@@ -49,8 +52,8 @@ final class PeersText {
                     peer.blocks().isEmpty() ? "-" : String.join(" ", peer.blocks()));
         }
         table.print(out);
-        for (PeerStatus peer : peers) {
-            peer.problems().forEach(problem -> out.println("problem: " + problem));
+        for (PeerDetail detail : peers) {
+            detail.peer().problems().forEach(problem -> out.println("problem: " + problem));
         }
     }
 
@@ -59,7 +62,7 @@ final class PeersText {
     }
 
     /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead.
-    static @Nullable String shownEndpoint(String path, @Nullable String endpoint) {
-        return path.startsWith("websocket") ? null : endpoint;
+    static @Nullable String shownEndpoint(PathInfo path, @Nullable String endpoint) {
+        return path.kind() == PathInfo.Kind.WEBSOCKET ? null : endpoint;
     }
 }

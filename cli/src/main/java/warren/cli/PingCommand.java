@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
+import warren.control.api.PathInfo;
+import warren.control.api.PingDetail;
+import warren.control.api.Routes;
 
 /// `warren ping`: the path to a node, its latency and its MTU.
 final class PingCommand {
@@ -21,11 +24,13 @@ final class PingCommand {
     private PingCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
-        PingReport report = console.client().ping(new NodeRequest(arguments.operand(0)));
+        PingDetail detail =
+                console.agent().call(Routes.PING, new NodeRequest(arguments.operand(0)));
+        PingReport report = detail.report();
         if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else {
-            print(report, console.out());
+            print(report, detail.pathInfo(), console.out());
         }
         if (report.hops().getFirst().micros().isEmpty()) {
             console.printError(
@@ -38,8 +43,8 @@ final class PingCommand {
         return Exit.DONE;
     }
 
-    private static void print(PingReport report, PrintStream out) {
-        String endpoint = PeersText.shownEndpoint(report.path(), report.endpoint());
+    private static void print(PingReport report, PathInfo path, PrintStream out) {
+        String endpoint = PeersText.shownEndpoint(path, report.endpoint());
         String at = endpoint == null ? "" : " at " + endpoint;
         out.println(report.name() + ": " + report.path() + at + ", MTU " + report.mtu());
         Table table = new Table("FROM", "TO", ">ANSWERED", ">MIN MS", ">MAX MS");

@@ -9,16 +9,16 @@ import warren.agent.config.AgentConfig;
 import warren.agent.port.PortTable;
 import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.api.AgentClient;
 
 /// Explains that the agent is down because its configuration is invalid.
 final class StartupFailure {
-    private static final String NOT_RUNNING = "the agent is not running";
 
     private StartupFailure() {}
 
     /// Returns `refused` itself unless the agent is down and would reject `config`.
     static RefusedException explain(RefusedException refused, @Nullable Path config) {
-        if (!refused.problem().error().startsWith(NOT_RUNNING)
+        if (!AgentClient.isAgentDown(refused)
                 || config == null
                 || !Files.isRegularFile(config)
                 || !Files.isReadable(config)) {
@@ -30,7 +30,7 @@ final class StartupFailure {
         } catch (IOException e) {
             return new RefusedException(
                     new Problem(
-                            NOT_RUNNING + " and cannot start: " + e.getMessage(),
+                            "the agent is not running and cannot start: " + e.getMessage(),
                             "correct the file, then run `systemctl restart warren` or `warren agent`",
                             refused.problem().retryable()));
         }

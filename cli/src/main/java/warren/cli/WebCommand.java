@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import warren.cli.web.WebServer;
-import warren.control.ControlClient;
 import warren.control.NodeStatus;
+import warren.control.api.AgentClient;
+import warren.control.api.Routes;
 
 /// `warren web`: serves the cluster page until interrupted.
 final class WebCommand {
@@ -30,8 +31,8 @@ final class WebCommand {
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
         int port = arguments.number(PORT, DEFAULT_PORT, 0, 65535);
-        ControlClient agent = console.client();
-        NodeStatus node = agent.status().node();
+        AgentClient agent = console.agent();
+        NodeStatus node = agent.call(Routes.STATUS).node();
         if (node == null) {
             throw new IOException("this node is not in a cluster; see `warren status`");
         }

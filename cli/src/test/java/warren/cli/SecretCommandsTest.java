@@ -23,6 +23,8 @@ import warren.control.MatrixRow;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
+import warren.control.api.PathInfo;
+import warren.control.api.PeerDetail;
 
 final class SecretCommandsTest {
     private static final String DONE =
@@ -156,7 +158,8 @@ final class SecretCommandsTest {
     }
 
     private static String peer(String name, String path) {
-        return new PeerStatus(
+        var peer =
+                new PeerStatus(
                         name,
                         name,
                         "",
@@ -171,8 +174,9 @@ final class SecretCommandsTest {
                         List.of(),
                         null,
                         List.of(),
-                        List.of())
-                .jsonText();
+                        List.of());
+        var entryPoint = new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT);
+        return new PeerDetail(peer, path.equals("websocket") ? entryPoint : null).jsonText();
     }
 
     private static String row(String from, String to, String path, boolean down) {

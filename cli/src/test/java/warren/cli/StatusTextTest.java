@@ -16,6 +16,7 @@ import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.Status;
 import warren.control.VersionCount;
+import warren.control.api.PeerDetail;
 
 /// Compares the text output character by character.
 final class StatusTextTest {
@@ -139,7 +140,11 @@ final class StatusTextTest {
                 gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   -
                 problem: cannot read gossip datagrams sent by beta
                 """,
-                printed(out -> PeersText.print(peers, out)));
+                printed(
+                        out ->
+                                PeersText.print(
+                                        peers.stream().map(it -> new PeerDetail(it, null)).toList(),
+                                        out)));
         assertEquals(
                 "No peers: this is the only node in the cluster.\n",
                 printed(out -> PeersText.print(List.of(), out)));

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import warren.control.api.AgentClient;
+import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
+import warren.control.api.RowDetail;
 
 /// The client of the agent's API, over its Unix socket. Thread-safe: every call opens a connection
 /// and closes it.
@@ -124,7 +126,7 @@ public final class ControlClient {
     }
 
     public List<PeerStatus> peers() throws IOException {
-        return http.call(Routes.PEERS);
+        return http.call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
     }
 
     /// Explains why a target is or is not reachable from a source.
@@ -134,11 +136,11 @@ public final class ControlClient {
 
     /// Asks nodes for their paths. Those that do not answer are omitted.
     public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-        return http.call(Routes.MATRIX, request);
+        return http.call(Routes.MATRIX, request).stream().map(RowDetail::row).toList();
     }
 
     public PingReport ping(NodeRequest request) throws IOException {
-        return http.call(Routes.PING, request);
+        return http.call(Routes.PING, request).report();
     }
 
     /// Checks this machine against the network requirements.

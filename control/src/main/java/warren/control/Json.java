@@ -16,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
+import warren.control.json.Inline;
 
 /// Records as JSON: their components are the fields of an object, in the same order. Unknown fields
 /// are ignored, so that a newer agent can send more to an older client.
@@ -56,7 +57,12 @@ final class Json {
         ObjectNode object = NODES.objectNode();
         try {
             for (RecordComponent field : message.getClass().getRecordComponents()) {
-                object.set(field.getName(), tree(field.getAccessor().invoke(message)));
+                JsonNode value = tree(field.getAccessor().invoke(message));
+                if (field.isAnnotationPresent(Inline.class)) {
+                    object.setAll((ObjectNode) value);
+                } else {
+                    object.set(field.getName(), value);
+                }
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(e);
@@ -95,7 +101,8 @@ final class Json {
         RecordComponent[] fields = type.getRecordComponents();
         @Nullable Object[] values = new @Nullable Object[fields.length];
         for (int i = 0; i < fields.length; i++) {
-            values[i] = field(fields[i], object.get(fields[i].getName()));
+            boolean inline = fields[i].isAnnotationPresent(Inline.class);
+            values[i] = field(fields[i], inline ? object : object.get(fields[i].getName()));
         }
         try {
             Class<?>[] types =

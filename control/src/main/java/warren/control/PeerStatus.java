@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param address its address in the tunnel
 /// @param publicKey its WireGuard key in base64
 /// @param state `alive`, `suspect`, `dead` or `left`
-/// @param path `direct`, `relayed by NAME`, `vxlan` or `none`
+/// @param path `direct`, `relayed by NAME`, `websocket`, `websocket, relayed by NAME`, `vxlan`
+///     or `none`
 /// @param endpoint the address to which WireGuard sends now; null if unknown
 /// @param lastHandshakeSeconds age of the newest handshake; null if there was none
 /// @param rxBytes bytes received from it, encrypted, as `wg show` counts them

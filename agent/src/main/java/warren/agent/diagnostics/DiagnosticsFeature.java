@@ -41,9 +41,9 @@ import warren.control.Explanation;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
-import warren.control.PingReport;
 import warren.control.Step;
 import warren.control.WhyRequest;
+import warren.control.api.PingDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 
@@ -201,7 +201,7 @@ public final class DiagnosticsFeature implements Feature {
     }
 
     /// Measures the path to a node, or to a container there.
-    private PingReport ping(String wanted) throws IOException {
+    private PingDetail ping(String wanted) throws IOException {
         Target target = targets.resolve(wanted);
         if (target.node() == null) {
             throw Refusal.of("that is on the local node", null);

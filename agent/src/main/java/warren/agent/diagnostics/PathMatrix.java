@@ -22,6 +22,8 @@ import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.Message;
+import warren.control.api.PathInfo;
+import warren.control.api.RowDetail;
 
 /// Collects rows of the connectivity matrix on demand. Nodes report what they already know, and
 /// probe nothing. Thread-safe.
@@ -33,7 +35,7 @@ record PathMatrix(
         HealthAssessor health) {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
-    List<MatrixRow> collect(MatrixRequest request) throws IOException {
+    List<RowDetail> collect(MatrixRequest request) throws IOException {
         if (Math.max(request.rows().size(), request.columns().size()) > MatrixRequest.MAX_NODES) {
             throw Refusal.of(
                     "a matrix has at most " + MatrixRequest.MAX_NODES + " rows and columns",
@@ -47,16 +49,16 @@ record PathMatrix(
         MemberQuestion message =
                 MemberQuestion.about(
                         MemberQuestion.Ask.PATHS, "", String.join(",", request.columns()));
-        List<MatrixRow> rows = new ArrayList<>();
+        List<RowDetail> rows = new ArrayList<>();
         if (request.rows().contains(localId())) {
             rows.add(localRow(request.columns()));
         }
         for (DiagnosticClient.Response response : client.requestAll(members, message, TIMEOUT)) {
             try {
-                MatrixRow row = Message.read(MatrixRow.class, response.json());
+                RowDetail row = Message.read(RowDetail.class, response.json());
                 // The sender decides whose row it is, so that no member can speak for another.
                 String sender = response.sender().id().toString();
-                rows.add(new MatrixRow(sender, row.cells(), row.findings()));
+                rows.add(new RowDetail(sender, row.cells(), row.findings()));
             } catch (MalformedJsonException _) {
                 // Counts as no reply: one member must not hide the other rows.
             }
@@ -65,24 +67,26 @@ record PathMatrix(
     }
 
     /// @param columns comma-separated node IDs
-    MatrixRow handle(String columns) throws IOException {
+    RowDetail handle(String columns) throws IOException {
         return localRow(List.of(columns.split(",", MatrixRequest.MAX_NODES)));
     }
 
-    private MatrixRow localRow(List<String> columns) throws IOException {
+    private RowDetail localRow(List<String> columns) throws IOException {
         Set<NodeId> silent = Set.copyOf(health.silentPeers());
         Map<NodeId, Long> latencies = gossip.latencies();
-        List<MatrixRow.Cell> cells = new ArrayList<>();
+        List<RowDetail.CellDetail> cells = new ArrayList<>();
         for (PeerSummary peer : report.recentPeers()) {
             NodeId id = peer.member().id();
             if (columns.contains(id.toString())) {
                 Long nanos = latencies.get(id);
                 Long micros = nanos == null ? null : (Long) (nanos / 1000);
-                String path = peer.pathText(map.get());
-                cells.add(new MatrixRow.Cell(id.toString(), path, silent.contains(id), micros));
+                PathInfo path = peer.pathInfo(map.get());
+                var cell =
+                        new MatrixRow.Cell(id.toString(), path.text(), silent.contains(id), micros);
+                cells.add(new RowDetail.CellDetail(cell, path));
             }
         }
-        return new MatrixRow(localId(), cells, health.assessWith(null).findings());
+        return new RowDetail(localId(), cells, health.assessWith(null).findings());
     }
 
     private String localId() {

@@ -17,6 +17,8 @@ import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PingReport;
+import warren.control.api.PathInfo;
+import warren.control.api.PingDetail;
 import warren.net.IpAddress;
 
 /// Measures the latency of the path to a node and, if it is relayed, of both legs. Thread-safe.
@@ -27,7 +29,7 @@ record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient cl
     private static final int LOST = 2;
 
     /// @param container an address on the peer; null for the peer itself
-    PingReport ping(Member peer, @Nullable IpAddress container) throws IOException {
+    PingDetail ping(Member peer, @Nullable IpAddress container) throws IOException {
         PeerSummary summary = report.peer(peer);
         NetworkMap now = map.get();
         String own = now.own().name();
@@ -41,8 +43,10 @@ record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient cl
             hops.add(hop(own, relay.record().name(), relay.address()));
             hops.addAll(behind(relay, peer));
         }
-        return new PingReport(
-                name, summary.pathText(now), summary.endpoint(), now.mtu(peer.id()), hops);
+        PathInfo path = summary.pathInfo(now);
+        int mtu = now.mtu(peer.id());
+        return new PingDetail(
+                new PingReport(name, path.text(), summary.endpoint(), mtu, hops), path);
     }
 
     private List<PingReport.Hop> behind(Member relay, Member peer) throws IOException {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
-import warren.websocket.Loopback;
 
 /// How one peer is reached. Immutable.
 public sealed interface SelectedPath {
@@ -45,15 +44,13 @@ public sealed interface SelectedPath {
     /// Through the tunnel, whose encrypted packets a WebSocket connection carries.
     ///
     /// @param local the loopback endpoint that stands for the other end
-    record WebSocket(Endpoint local, @Nullable NodeId by, int mtu) implements SelectedPath {
+    /// @param isToEntryPoint whether this node has opened the connection, and the peer is the entry
+    ///     point
+    record WebSocket(Endpoint local, @Nullable NodeId by, int mtu, boolean isToEntryPoint)
+            implements SelectedPath {
         @Override
         public List<Endpoint> endpoints() {
             return List.of(local);
-        }
-
-        /// Whether this node has opened the connection, and the peer is the entry point.
-        public boolean isToEntryPoint() {
-            return Loopback.role(local) == Loopback.Role.TUNNEL;
         }
     }
 }

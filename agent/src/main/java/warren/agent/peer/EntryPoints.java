@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import warren.agent.host.Deadlines;
-import warren.agent.peer.PeerPath.Kind;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.websocket.Loopback;
@@ -98,7 +97,7 @@ final class EntryPoints {
 
         /// Its own connection is better than another entry point's.
         boolean needsConnection() {
-            return isSilent() || peer.path().kind() == Kind.WEBSOCKET_RELAY || neededAsRelay;
+            return isSilent() || peer.path().kind() == PathKind.WEBSOCKET_RELAY || neededAsRelay;
         }
 
         Endpoint loopback() {
@@ -142,7 +141,8 @@ final class EntryPoints {
                 .anyMatch(
                         path ->
                                 !path.failed().isEmpty()
-                                        && (path.isOnTrial() || path.kind() == Kind.WEBSOCKET));
+                                        && (path.isOnTrial()
+                                                || PathKind.isConnection(path.kind())));
     }
 
     /// Notes a probe reply from any peer.
@@ -198,7 +198,7 @@ final class EntryPoints {
     /// Whether this node reaches the entry point only through another relay, and so cannot register
     /// with it, while a member that relies on the entry point is unreachable.
     private static boolean isNeededAsRelay(Peer entryPoint, Collection<Peer> peers) {
-        return entryPoint.path().kind() == Kind.RELAY
+        return entryPoint.path().kind() == PathKind.RELAY
                 && peers.stream()
                         .anyMatch(
                                 it ->
@@ -227,7 +227,7 @@ final class EntryPoints {
 
     private static boolean provesUdp(Peer peer) {
         return !isFailing(peer)
-                && (peer.path().kind() == Kind.FAR || peer.path().kind() == Kind.RELAY);
+                && (peer.path().kind() == PathKind.FAR || peer.path().kind() == PathKind.RELAY);
     }
 
     /// A connection that the tunnel uses, as after a restart of the agent, needs no test.

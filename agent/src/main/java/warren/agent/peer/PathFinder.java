@@ -182,10 +182,10 @@ final class PathFinder {
     /// interrupt its traffic to learn the same, and older releases take a probe reply for a working
     /// path.
     boolean ignores(Peer peer, Endpoint from) {
-        return peer.path().kind() == PeerPath.Kind.WEBSOCKET_RELAY
+        return peer.path().kind() == PathKind.WEBSOCKET_RELAY
                 && !peer.health().health().isFailure()
                 && !from.address().equals(inside(peer))
-                && peer.kind(from.withoutSource()) == PeerPath.Kind.FAR
+                && peer.kind(from.withoutSource()) == PathKind.FAR
                 && entryPoints.isUdpFiltered();
     }
 

@@ -17,7 +17,6 @@ import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
-import warren.websocket.Loopback;
 
 /// Everything that path discovery knows about one member. Confined to the `paths` loop.
 final class Peer {
@@ -39,6 +38,7 @@ final class Peer {
     /// @param usefulSize see [Peer#usefulSize]
     record Summary(
             @Nullable Endpoint at,
+            @Nullable PathKind kind,
             @Nullable NodeId relay,
             @Nullable Endpoint pending,
             @Nullable Endpoint verified,
@@ -72,6 +72,7 @@ final class Peer {
     private PeerEndpoints endpoints;
     private Summary summary =
             new Summary(
+                    null,
                     null,
                     null,
                     null,
@@ -120,7 +121,7 @@ final class Peer {
     /// The size of the packets that the path must carry. MTU discovery cannot go lower, and does
     /// not run on indirect paths, which therefore have this size as their MTU.
     int usefulSize() {
-        PeerPath.Kind kind = path.kind();
+        PathKind kind = path.kind();
         return kind == null || kind.isDirectUdp() || (kind.isRelay() && narrowRelay)
                 ? TunnelCheck.USEFUL_SIZE
                 : HostNetwork.MIN_MTU;
@@ -213,20 +214,18 @@ final class Peer {
         return member == null && at.equals(summary.at) ? summary.relay : member;
     }
 
-    PeerPath.Kind kind(Endpoint at) {
-        Loopback.Role role = Loopback.role(at);
-        if (role != null) {
-            return role == Loopback.Role.RELAY
-                    ? PeerPath.Kind.WEBSOCKET_RELAY
-                    : PeerPath.Kind.WEBSOCKET;
+    PathKind kind(Endpoint at) {
+        PathKind webSocket = PathKind.ofLoopback(at);
+        if (webSocket != null) {
+            return webSocket;
         }
         if (relayAt(at) != null) {
-            return PeerPath.Kind.RELAY;
+            return PathKind.RELAY;
         }
         if (endpoints.trusted().contains(at.address())) {
-            return PeerPath.Kind.TRUSTED;
+            return PathKind.TRUSTED;
         }
-        return topology.underlay().isNear(at.address()) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
+        return topology.underlay().isNear(at.address()) ? PathKind.NEAR : PathKind.FAR;
     }
 
     /// Records a reply, and returns whether the endpoint is new among those that answer.
@@ -236,7 +235,7 @@ final class Peer {
             health.probeAnswered();
         }
         path.answered(at, nowNanos);
-        return Loopback.role(at) == null && answering.add(at);
+        return !PathKind.usesWebSocket(kind(at)) && answering.add(at);
     }
 
     /// Whether a source endpoint that the peer has reported has an address of this host.
@@ -251,23 +250,25 @@ final class Peer {
                 && summary.isDirect()
                 && summary.outside() == null
                 && seen.containsKey(at)
-                && kind(at) == PeerPath.Kind.FAR;
+                && summary.kind == PathKind.FAR;
     }
 
     /// Updates the summary, and returns whether it has changed.
     boolean renew(long nowNanos) {
         Endpoint at = path.current();
-        boolean far = at != null && kind(at) == PeerPath.Kind.FAR; // on a link there is no NAT
+        PathKind kind = path.kind();
+        boolean far = kind == PathKind.FAR; // on a link there is no NAT
         Endpoint outside = far ? seen.get(at) : null;
         if (!path.works() && summary.works()) {
             answering.clear();
         }
-        boolean indirect = path.isIndirect(at);
+        boolean indirect = kind != null && !kind.isDirectUdp();
         narrowRelay &= indirect || path.isUnproven() || health.health().isFailure();
         Summary before = summary;
         summary =
                 new Summary(
                         at,
+                        kind,
                         relayAt(at),
                         path.pending(),
                         path.activity().sessionEndpoint(),
@@ -306,8 +307,12 @@ final class Peer {
     }
 
     SelectedPath selected() {
-        if (summary.at != null && Loopback.role(summary.at) != null) {
-            return new SelectedPath.WebSocket(summary.at, summary.relay, summary.usefulSize);
+        if (summary.at != null && PathKind.usesWebSocket(summary.kind)) {
+            return new SelectedPath.WebSocket(
+                    summary.at,
+                    summary.relay,
+                    summary.usefulSize,
+                    summary.kind == PathKind.WEBSOCKET);
         }
         if (summary.at != null && summary.relay != null) {
             return new SelectedPath.Relayed(summary.at, summary.relay, summary.usefulSize);

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.map.TunnelHealth;
 import warren.net.Endpoint;
 import warren.net.PeerState;
-import warren.websocket.Loopback;
 
 /// Chooses the endpoint of one peer. Pure: time is a parameter.
 ///
@@ -30,29 +29,6 @@ import warren.websocket.Loopback;
 /// carries no traffic. Probe replies only find candidates. An endpoint that fails its
 /// [TunnelCheck] is left, and an upgrade is a [Trial].
 final class PeerPath {
-    /// In order of preference.
-    enum Kind {
-        /// On a subnet that both nodes trust, where VXLAN may follow WireGuard.
-        TRUSTED,
-        /// On a link of this host.
-        NEAR,
-        FAR,
-        /// Another member, which forwards.
-        RELAY,
-        /// A connection between an entry point and its client.
-        WEBSOCKET,
-        /// An entry point that forwards, reached over WebSocket.
-        WEBSOCKET_RELAY;
-
-        boolean isRelay() {
-            return this == RELAY || this == WEBSOCKET_RELAY;
-        }
-
-        /// Whether datagrams go straight to the peer.
-        boolean isDirectUdp() {
-            return compareTo(RELAY) < 0;
-        }
-    }
 
     /// The probes to send now.
     ///
@@ -88,7 +64,7 @@ final class PeerPath {
     private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final boolean upgrades;
-    private final Function<Endpoint, Kind> kinds;
+    private final Function<Endpoint, PathKind> kinds;
 
     // The peer's known endpoints.
     private List<Endpoint> direct = List.of();
@@ -132,7 +108,7 @@ final class PeerPath {
     /// @param upgrades whether this end switches to better endpoints. If both did, they would
     ///     interfere
     /// @param kinds classifies endpoints
-    PeerPath(boolean upgrades, Function<Endpoint, Kind> kinds, long nowNanos) {
+    PeerPath(boolean upgrades, Function<Endpoint, PathKind> kinds, long nowNanos) {
         this.upgrades = upgrades;
         this.kinds = kinds;
         this.activity = new PeerActivity(nowNanos);
@@ -220,7 +196,7 @@ final class PeerPath {
     }
 
     private void use(@Nullable Endpoint endpoint, long nowNanos) {
-        Kind before = kind();
+        PathKind before = kind();
         current = endpoint;
         broken = false;
         trial = null;
@@ -228,16 +204,16 @@ final class PeerPath {
         if (endpoint != null && !isRelayed()) {
             fallbacks.usedDirect(endpoint);
         }
-        Kind now = kind();
+        PathKind now = kind();
         if (now != before) {
             // A better one worked until now, or direct ones were never tried.
-            boolean worse = before != null && now != null && now.compareTo(before) > 0;
-            boolean regained = before == Kind.WEBSOCKET_RELAY && now == Kind.RELAY;
+            boolean worse = before != null && now != null && before.isBetterThan(now);
+            boolean regained = before == PathKind.WEBSOCKET_RELAY && now == PathKind.RELAY;
             schedule.kindChanged(worse || isRelayed(), regained, nowNanos);
         }
     }
 
-    @Nullable Kind kind() {
+    @Nullable PathKind kind() {
         return current == null ? null : kinds.apply(current);
     }
 
@@ -271,7 +247,7 @@ final class PeerPath {
         if (current != null && trial != null) {
             failed.failed(current, reason, peerWorked, nowNanos);
             fallBackTo(trial.previous(), nowNanos);
-        } else if (current != null && reason.blamesPath() && kind() != Kind.WEBSOCKET) {
+        } else if (current != null && reason.blamesPath() && !PathKind.isConnection(kind())) {
             failed.failed(current, reason, false, nowNanos);
             lostNanos = lost ? lostNanos : nowNanos;
             lost = true;
@@ -378,17 +354,17 @@ final class PeerPath {
         return !isOnTrial() && (lost || (upgrades() && isBetter(endpoint, current)));
     }
 
-    /// Over WebSocket it is the client, which also has to move its other peers.
+    /// Over WebSocket the client upgrades, because it also has to move its other peers.
     private boolean upgrades() {
-        return kind() == Kind.WEBSOCKET ? Loopback.role(current) == Loopback.Role.TUNNEL : upgrades;
+        return PathKind.isConnection(kind()) ? kind() == PathKind.WEBSOCKET : upgrades;
     }
 
     private boolean isNear(Endpoint endpoint) {
-        return kinds.apply(endpoint).compareTo(Kind.FAR) < 0;
+        return kinds.apply(endpoint).isBetterThan(PathKind.FAR);
     }
 
     private boolean isBetter(Endpoint one, @Nullable Endpoint other) {
-        return other == null || kinds.apply(one).compareTo(kinds.apply(other)) < 0;
+        return other == null || kinds.apply(one).isBetterThan(kinds.apply(other));
     }
 
     /// Uses an endpoint without a trial, because it has answered and the current one is of no use.
@@ -445,7 +421,7 @@ final class PeerPath {
 
     /// Whether probes show that the peer is at the endpoint in use, so that guessing cannot help.
     private boolean isPeerAtCurrent(long nowNanos) {
-        return kind() == Kind.WEBSOCKET
+        return PathKind.isConnection(kind())
                 ? !lost
                 : failed.contains(current)
                         && activity.silentNanos(nowNanos) < CandidateRotation.TURN_NANOS;
@@ -594,7 +570,7 @@ final class PeerPath {
     }
 
     /// Whether an endpoint is a relay or a WebSocket connection.
-    boolean isIndirect(@Nullable Endpoint endpoint) {
+    private boolean isIndirect(@Nullable Endpoint endpoint) {
         return endpoint != null && !kinds.apply(endpoint).isDirectUdp();
     }
 

@@ -207,7 +207,7 @@ final class Prober implements PathFinder.Outbox {
     }
 
     private static boolean isMeasurable(Peer peer) {
-        PeerPath.Kind kind = peer.path().kind();
+        PathKind kind = peer.path().kind();
         return kind == null || kind.isDirectUdp();
     }
 

@@ -18,9 +18,8 @@ final class RelayEndpoints {
     /// The endpoint of the relay of a member that is reached at `tunnel`.
     @CanIgnoreReturnValue
     Endpoint add(NodeId member, Endpoint tunnel) {
-        Loopback.Role role = Loopback.role(tunnel);
         Endpoint relay =
-                role == Loopback.Role.TUNNEL
+                PathKind.ofLoopback(tunnel) == PathKind.WEBSOCKET
                         ? Loopback.relayOf(tunnel)
                         : Endpoint.of(tunnel.address(), RelayOptions.PORT);
         if (!relay.equals(tunnel.withoutSource())) { // or the member is itself behind that relay

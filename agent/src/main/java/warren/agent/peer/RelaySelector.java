@@ -17,7 +17,6 @@ import warren.agent.peer.Peer.Summary;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
-import warren.websocket.Loopback;
 
 /// Selects the relays that this node registers with, announces and uses for each peer. Confined to
 /// the `paths` loop.
@@ -81,11 +80,11 @@ final class RelaySelector {
         Map<NodeId, Endpoint> at = new HashMap<>();
         for (NodeId each : wanted) {
             Summary relay = Objects.requireNonNull(peers.get(each)).summary();
-            if (relay.isDirect() && Loopback.role(relay.at()) != Loopback.Role.CLIENT) {
+            if (relay.isDirect() && relay.kind() != PathKind.WEBSOCKET_CLIENT) {
                 at.put(each, endpoints.add(each, Objects.requireNonNull(relay.at())));
             }
         }
-        relays.want(wanted, at, nowNanos);
+        relays.want(wanted, at, entryPoints, nowNanos);
         // Without UDP, a relay on the same LAN still replies, but reaches nobody else.
         Collection<NodeId> allowed = entryPoints.isEmpty() ? peers.keySet() : candidates;
         announced =
@@ -112,7 +111,11 @@ final class RelaySelector {
     @Nullable Endpoint movedRelay(Peer peer) {
         Summary path = peer.summary();
         Endpoint registered = path.relay() == null ? null : usable.get(path.relay());
-        return Loopback.role(registered) == Loopback.role(path.at()) ? null : registered;
+        boolean moved =
+                registered != null
+                        && PathKind.usesWebSocket(peer.kind(registered))
+                                != PathKind.usesWebSocket(path.kind());
+        return moved ? registered : null;
     }
 
     private boolean isEntryPoint(NodeId id) {
@@ -123,7 +126,7 @@ final class RelaySelector {
     /// Those that this node reaches over WebSocket.
     private Set<NodeId> connectedEntryPoints() {
         return peers.values().stream()
-                .filter(it -> Loopback.role(it.summary().at()) == Loopback.Role.TUNNEL)
+                .filter(it -> it.summary().kind() == PathKind.WEBSOCKET)
                 .map(Peer::id)
                 .collect(Collectors.toSet());
     }
@@ -141,7 +144,7 @@ final class RelaySelector {
             cutOff |= peer.summary().cutOff();
             if (peer.summary().isDirect()
                     && peer.endpoints().alive()
-                    && Loopback.role(peer.summary().at()) == null) {
+                    && !PathKind.usesWebSocket(peer.summary().kind())) {
                 direct.add(peer.id());
                 if (peer.summary().outside() != null && peer.endpoints().relays().isEmpty()) {
                     outsideNat.add(peer.id());

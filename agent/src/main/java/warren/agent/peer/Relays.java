@@ -15,7 +15,6 @@ import warren.agent.host.Deadlines;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
-import warren.websocket.Loopback;
 
 /// Keeps this node registered with relays, and tracks which of them reply. Pure: time is a
 /// parameter.
@@ -39,13 +38,15 @@ final class Relays {
     private static final int MAX_USERS = 50;
 
     private static final class Entry {
-        private Endpoint at;
+        private final Endpoint at;
+        private final long repeatNanos;
         private long dueNanos;
         private int unanswered;
         private boolean registered;
         private boolean busy;
 
-        Entry(Endpoint at, long dueNanos) {
+        Entry(Endpoint at, boolean overWebSocket, long dueNanos) {
+            this.repeatNanos = overWebSocket ? WEBSOCKET_REPEAT_NANOS : REPEAT_NANOS;
             this.at = at;
             this.dueNanos = dueNanos;
         }
@@ -56,13 +57,17 @@ final class Relays {
     /// Sets the relays to register with.
     ///
     /// @param reached the endpoints of those that are reachable now
-    void want(Set<NodeId> wanted, Map<NodeId, Endpoint> reached, long nowNanos) {
+    void want(
+            Set<NodeId> wanted,
+            Map<NodeId, Endpoint> reached,
+            Set<NodeId> overWebSocket,
+            long nowNanos) {
         entries.keySet().retainAll(wanted);
         reached.forEach(
                 (id, at) -> {
                     Entry entry = entries.get(id);
                     if (entry == null || !entry.at.equals(at)) {
-                        entries.put(id, new Entry(at, nowNanos));
+                        entries.put(id, new Entry(at, overWebSocket.contains(id), nowNanos));
                     }
                 });
     }
@@ -92,10 +97,7 @@ final class Relays {
                     if (entry.dueNanos - nowNanos <= 0) {
                         due.put(id, entry.at);
                         entry.unanswered++;
-                        long pause =
-                                Loopback.role(entry.at) == null
-                                        ? REPEAT_NANOS
-                                        : WEBSOCKET_REPEAT_NANOS;
+                        long pause = entry.repeatNanos;
                         entry.dueNanos =
                                 nowNanos + Math.min(REFRESH_NANOS, entry.unanswered * pause);
                     }

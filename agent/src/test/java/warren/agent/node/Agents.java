@@ -43,6 +43,8 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
 import warren.control.NodeStatus;
+import warren.control.PeerStatus;
+import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -308,6 +310,10 @@ final class Agents implements AutoCloseable {
         void powerOff() throws IOException {
             kill();
             host.tunnel().remove();
+        }
+
+        List<PeerStatus> peers() throws IOException {
+            return daemon.call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
         }
 
         KeyStatus key() {

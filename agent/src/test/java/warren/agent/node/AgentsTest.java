@@ -71,7 +71,7 @@ class AgentsTest {
         b.host().takeJoinPort(true);
         b.restart();
         agents.pass(Duration.ofSeconds(10));
-        assertEquals("alive", a.daemon().call(Routes.PEERS).getFirst().state());
+        assertEquals("alive", a.peers().getFirst().state());
         assertTrue(b.daemon().status().problems().getFirst().contains("TCP 51821"));
         b.host().takeJoinPort(false);
         agents.pass(Duration.ofSeconds(5));
@@ -191,16 +191,16 @@ class AgentsTest {
         agents.pass(Duration.ofMinutes(1));
         agents.network().narrow(1400);
         agents.pass(Duration.ofMinutes(1));
-        assertEquals(1420, a.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1420, a.peers().getFirst().mtu());
         a.host().tunnel().count(Objects.requireNonNull(b.host().tunnel().publicKey()), 0, 100_000);
         agents.pass(Duration.ofSeconds(10));
-        assertEquals(1320, a.daemon().call(Routes.PEERS).getFirst().mtu());
-        assertEquals(1420, b.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1320, a.peers().getFirst().mtu());
+        assertEquals(1420, b.peers().getFirst().mtu());
 
         Link link = Objects.requireNonNull(b.host().kernel().snapshot().link("eth0"));
         b.host().kernel().apply(new Change.SetLink(link.index(), LinkSettings.NONE.withMtu(1400)));
         agents.pass(Duration.ofSeconds(1));
-        assertEquals(1320, b.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1320, b.peers().getFirst().mtu());
     }
 
     @Test
@@ -211,11 +211,11 @@ class AgentsTest {
         agents.network().narrow(1280);
         a.host().tunnel().count(Objects.requireNonNull(b.host().tunnel().publicKey()), 0, 100_000);
         agents.pass(Duration.ofSeconds(30));
-        assertEquals(1200, a.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1200, a.peers().getFirst().mtu());
 
         agents.network().narrow(1500);
         agents.pass(Duration.ofMinutes(2));
-        assertEquals(1420, a.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1420, a.peers().getFirst().mtu());
     }
 
     /// The tunnel does not count the packets that bypass it.
@@ -226,10 +226,10 @@ class AgentsTest {
         a.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
         b.daemon().call(Routes.CHANGE_TRUST, new TrustRequest(LAN, false));
         agents.pass(Duration.ofSeconds(20));
-        assertEquals("vxlan", a.daemon().call(Routes.PEERS).getFirst().path());
+        assertEquals("vxlan", a.peers().getFirst().path());
         agents.network().narrow(1400);
         agents.pass(Duration.ofSeconds(15));
-        assertEquals(1320, a.daemon().call(Routes.PEERS).getFirst().mtu());
+        assertEquals(1320, a.peers().getFirst().mtu());
     }
 
     @Test

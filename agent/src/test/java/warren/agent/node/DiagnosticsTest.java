@@ -34,6 +34,7 @@ import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
 import warren.control.api.Routes;
+import warren.control.api.RowDetail;
 
 /// Three whole agents in memory that diagnose connectivity between each other.
 @ExtendWith(FastCurves.class)
@@ -74,7 +75,8 @@ class DiagnosticsTest {
         String idA = a.daemon().status().node().id();
         String idB = b.daemon().status().node().id();
         MatrixRequest request = new MatrixRequest(List.of(idA, "unknown"), List.of(idB));
-        List<MatrixRow> rows = c.daemon().call(Routes.MATRIX, request);
+        List<MatrixRow> rows =
+                c.daemon().call(Routes.MATRIX, request).stream().map(RowDetail::row).toList();
         assertEquals(List.of(idA), rows.stream().map(MatrixRow::id).toList());
         assertEquals(
                 List.of(idB), rows.getFirst().cells().stream().map(MatrixRow.Cell::id).toList());
@@ -83,7 +85,14 @@ class DiagnosticsTest {
         agents.network()
                 .connect((from, to) -> !Set.of(a.host(), b.host()).equals(Set.of(from, to)));
         agents.pass(Duration.ofSeconds(30));
-        assertTrue(c.daemon().call(Routes.MATRIX, request).getFirst().cells().getFirst().down());
+        assertTrue(
+                c.daemon()
+                        .call(Routes.MATRIX, request)
+                        .getFirst()
+                        .cells()
+                        .getFirst()
+                        .cell()
+                        .down());
         assertEquals(List.of(), b.daemon().call(Routes.MATRIX, request));
 
         MatrixRequest tooLarge = new MatrixRequest(Collections.nCopies(17, idA), List.of());
@@ -139,7 +148,13 @@ class DiagnosticsTest {
         assertThrows(RefusedException.class, () -> why(a, null, "nobody"));
         assertTrue(a.daemon().call(Routes.DOCTOR).good(), a.daemon().call(Routes.DOCTOR)::toString);
         assertEquals(
-                5, a.daemon().call(Routes.PING, new NodeRequest("b")).hops().getFirst().sent());
+                5,
+                a.daemon()
+                        .call(Routes.PING, new NodeRequest("b"))
+                        .report()
+                        .hops()
+                        .getFirst()
+                        .sent());
     }
 
     @Test

@@ -64,7 +64,7 @@ class FailedJoinTest {
 
     /// The states in which the member sees others.
     private List<String> seen() throws IOException {
-        return member.daemon().call(Routes.PEERS).stream().map(PeerStatus::state).toList();
+        return member.peers().stream().map(PeerStatus::state).toList();
     }
 
     @ParameterizedTest

@@ -127,7 +127,7 @@ final class InvitationsTest {
         first.attach();
         issuer.attach();
         agents.settle();
-        assertEquals(1, issuer.daemon().call(Routes.PEERS).size());
+        assertEquals(1, issuer.peers().size());
     }
 
     @Test

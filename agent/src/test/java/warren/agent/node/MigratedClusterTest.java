@@ -35,7 +35,6 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.api.Routes;
 import warren.net.IpPrefix;
@@ -175,7 +174,7 @@ final class MigratedClusterTest {
         for (String name : List.of("a", "b", "c")) {
             assertEquals(
                     List.of("alive", "alive"),
-                    node(name).call(Routes.PEERS).stream().map(PeerStatus::state).toList(),
+                    node(name).call(Routes.PEERS).stream().map(it -> it.peer().state()).toList(),
                     name);
             assertEquals(secret, node(name).call(Routes.SECRET).epoch());
             assertEquals(

@@ -126,7 +126,7 @@ class NodeLifecycleTest {
         agents.pass(Duration.ofSeconds(40));
         agents.settle();
         assertTrue(ProblemCode.STATE_UNWRITABLE.matches(b.daemon().status().findings().getFirst()));
-        assertEquals("alive", a.daemon().call(Routes.PEERS).getFirst().state());
+        assertEquals("alive", a.peers().getFirst().state());
         assertEquals(before, a.saved().others().getFirst().record());
 
         allowWrites();

@@ -100,7 +100,7 @@ final class RecordLimitsTest {
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         agents.pass(Duration.ofSeconds(5));
-        PeerStatus peer = a.daemon().call(Routes.PEERS).getFirst();
+        PeerStatus peer = a.peers().getFirst();
         assertEquals(NodeRecord.currentVersion(), peer.version());
         assertEquals(
                 List.of("name-push", "networks", "key-rotation", "access-rules"),
@@ -121,7 +121,7 @@ final class RecordLimitsTest {
                         "cannot read gossip datagrams sent by b; compare `warren --version` here"
                                 + " and on b, and upgrade the older one");
         assertEquals(problems, a.daemon().status().problems());
-        assertEquals(problems, a.daemon().call(Routes.PEERS).getFirst().problems());
+        assertEquals(problems, a.peers().getFirst().problems());
 
         agents.pass(Duration.ofMinutes(1));
         assertEquals(List.of(), a.daemon().status().problems());

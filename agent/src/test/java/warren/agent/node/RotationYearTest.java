@@ -81,9 +81,7 @@ class RotationYearTest {
             for (Agents.Agent agent : agents.all()) {
                 assertEquals(
                         size - 1,
-                        agent.daemon().call(Routes.PEERS).stream()
-                                .filter(peer -> peer.state().equals("alive"))
-                                .count(),
+                        agent.peers().stream().filter(peer -> peer.state().equals("alive")).count(),
                         agent.name());
             }
         }

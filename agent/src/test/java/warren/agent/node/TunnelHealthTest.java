@@ -50,7 +50,7 @@ class TunnelHealthTest {
     }
 
     private PeerStatus peer() throws IOException {
-        return a.daemon().call(Routes.PEERS).getFirst();
+        return a.peers().getFirst();
     }
 
     @ParameterizedTest

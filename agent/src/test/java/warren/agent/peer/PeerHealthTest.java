@@ -21,7 +21,7 @@ import warren.net.PublicKey;
 class PeerHealthTest {
     private static final Endpoint AT = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
 
-    private PeerPath.Kind kind = PeerPath.Kind.FAR;
+    private PathKind kind = PathKind.FAR;
     private final PeerPath path = new PeerPath(true, _ -> kind, 0);
     private final PeerHealth health = new PeerHealth(path, 0);
 
@@ -60,7 +60,7 @@ class PeerHealthTest {
 
     @ParameterizedTest
     @CsvSource({"RELAY, FILTERED", "FAR, SILENT"})
-    void onlySilenceOnTheDirectPathOutdatesAFilter(PeerPath.Kind next, TunnelHealth expected) {
+    void onlySilenceOnTheDirectPathOutdatesAFilter(PathKind next, TunnelHealth expected) {
         health.failed(TunnelHealth.FILTERED, 0);
         kind = next;
         health.start();

@@ -43,11 +43,11 @@ class PeerPathTest {
         return new PeerPath(upgrades, PeerPathTest::kind, 0);
     }
 
-    private static PeerPath.Kind kind(Endpoint at) {
+    private static PathKind kind(Endpoint at) {
         if (at.port() == 51822) {
-            return PeerPath.Kind.RELAY;
+            return PathKind.RELAY;
         }
-        return at.equals(NEAR) ? PeerPath.Kind.NEAR : PeerPath.Kind.FAR;
+        return at.equals(NEAR) ? PathKind.NEAR : PathKind.FAR;
     }
 
     private static Endpoint endpoint(String address, int port) {

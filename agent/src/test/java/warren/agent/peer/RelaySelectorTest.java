@@ -35,7 +35,7 @@ class RelaySelectorTest {
                         own,
                         Endpoint.of(IpAddress.v4(2), 51822));
         Relays relays = new Relays();
-        relays.want(Set.of(entry, own), at, 0);
+        relays.want(Set.of(entry, own), at, Set.of(), 0);
         at.keySet().forEach(id -> relays.answered(id, 0));
 
         List<PeerEndpoints> members =
@@ -62,7 +62,7 @@ class RelaySelectorTest {
         Endpoint webSocket = endpoints.add(entry, Loopback.Role.TUNNEL.endpoint(entry.low()));
         Endpoint registered = registeredByUdp ? udp : webSocket;
         Relays relays = new Relays();
-        relays.want(Set.of(entry), Map.of(entry, registered), 0);
+        relays.want(Set.of(entry), Map.of(entry, registered), Set.of(), 0);
         relays.answered(entry, 0);
         NavigableMap<NodeId, Peer> peers =
                 peers(

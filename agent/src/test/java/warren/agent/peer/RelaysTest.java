@@ -46,7 +46,7 @@ class RelaysTest {
 
     @Test
     void refreshesNatMappingsAndDropsSilentRelays() {
-        relays.want(BOTH.keySet(), BOTH, 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
         assertFalse(relays.isUsable(R));
         assertEquals(6, minute(0, BOTH.keySet()));
         assertTrue(relays.isUsable(R));
@@ -57,7 +57,7 @@ class RelaysTest {
 
     @Test
     void bothEndsComputeTheSameOrder() {
-        relays.want(BOTH.keySet(), BOTH, 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
         minute(0, BOTH.keySet());
         List<Endpoint> order = relays.of(A, B, List.of(R, S));
         assertEquals(2, order.size());
@@ -67,7 +67,7 @@ class RelaysTest {
 
     @Test
     void aNodeKeepsItsRelaysWhileTheyAnswer() {
-        relays.want(BOTH.keySet(), BOTH, 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
         minute(0, BOTH.keySet());
         assertEquals(List.of(R, S), relays.choose(List.of(R), List.of(S, R)));
         minute(1, Set.of(S));

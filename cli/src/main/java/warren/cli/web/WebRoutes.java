@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import warren.control.ControlClient;
 import warren.control.MatrixRequest;
 import warren.control.Message;
 import warren.control.NodeStatus;
 import warren.control.WhyRequest;
+import warren.control.api.AgentClient;
+import warren.control.api.Routes;
 
 /// The page's files, and the read-only agent calls that it may make. Thread-safe.
 final class WebRoutes {
@@ -31,10 +32,10 @@ final class WebRoutes {
                     "svg",
                     "image/svg+xml");
 
-    private final ControlClient agent;
+    private final AgentClient agent;
     private final NodeStatus node;
 
-    WebRoutes(ControlClient agent, NodeStatus node) {
+    WebRoutes(AgentClient agent, NodeStatus node) {
         this.agent = agent;
         this.node = node;
     }
@@ -45,10 +46,11 @@ final class WebRoutes {
                 case "" -> file("index.html");
                 // Lets the page paint without `status`, which waits for tests of silent peers.
                 case "api/node" -> Response.json(node.jsonText());
-                case "api/status" -> Response.json(agent.status().jsonText());
-                case "api/peers" -> Response.json(Message.jsonText(agent.peers()));
-                case "api/containers" -> Response.json(Message.jsonText(agent.containers()));
-                case "api/devices" -> Response.json(Message.jsonText(agent.devices()));
+                case "api/status" -> Response.json(agent.call(Routes.STATUS).jsonText());
+                case "api/peers" -> Response.json(Message.jsonText(agent.call(Routes.PEERS)));
+                case "api/containers" ->
+                        Response.json(Message.jsonText(agent.call(Routes.CONTAINERS)));
+                case "api/devices" -> Response.json(Message.jsonText(agent.call(Routes.DEVICES)));
                 case "api/matrix" -> matrix(values(rawQuery, "row"), values(rawQuery, "column"));
                 case "api/why" -> why(values(rawQuery, "from"), values(rawQuery, "to"));
                 default -> file(path);
@@ -60,13 +62,15 @@ final class WebRoutes {
     }
 
     private Response matrix(List<String> rows, List<String> columns) throws IOException {
-        return Response.json(Message.jsonText(agent.matrix(new MatrixRequest(rows, columns))));
+        return Response.json(
+                Message.jsonText(agent.call(Routes.MATRIX, new MatrixRequest(rows, columns))));
     }
 
     private Response why(List<String> from, List<String> to) throws IOException {
         return from.size() == 1 && to.size() == 1
                 ? Response.json(
-                        agent.why(new WhyRequest(from.getFirst(), to.getFirst())).jsonText())
+                        agent.call(Routes.WHY, new WhyRequest(from.getFirst(), to.getFirst()))
+                                .jsonText())
                 : Response.error(400, "specify `from` and `to` once each");
     }
 

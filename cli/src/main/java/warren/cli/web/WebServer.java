@@ -16,8 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import warren.control.ControlClient;
 import warren.control.NodeStatus;
+import warren.control.api.AgentClient;
 
 /// Serves the page on loopback to clients that know its random key. The key is the first path
 /// segment, because a cookie would also be sent to other ports of this host.
@@ -38,7 +38,7 @@ public final class WebServer implements AutoCloseable {
     private final String prefix;
 
     /// @param port 0 for any free port
-    public WebServer(ControlClient agent, NodeStatus node, int port) throws IOException {
+    public WebServer(AgentClient agent, NodeStatus node, int port) throws IOException {
         byte[] key = new byte[16];
         new SecureRandom().nextBytes(key);
         prefix = "/" + HexFormat.of().formatHex(key) + "/";

@@ -5,11 +5,12 @@
  * @typedef {{code: string, cause: string, remedy: string, command?: ?string, node?: ?string}} Finding
  * @typedef {{id: string, name: string, version: ?string, blocks: string[]}} Identity
  * @typedef {Identity & {endpoints: string[]}} LocalNode
- * @typedef {Identity & {state: string, path?: string, endpoint: ?string, problems: string[]}} Member
+ * @typedef {{kind: 'none' | 'direct' | 'relayed' | 'websocket' | 'vxlan' | 'unknown'}} PathInfo
+ * @typedef {Identity & {state: string, pathInfo?: PathInfo, endpoint: ?string, problems: string[]}} Member
  * @typedef {{node: ?LocalNode, findings: Finding[], problems: string[]}} Status
  * @typedef {{name: string, node: string, nodeId: string, network: string, address: string, state: string}} Container
  * @typedef {{name: string, address: string, network: string, lastHandshakeSeconds: ?number, expires: ?string}} Device
- * @typedef {{id: string, path: string, down: boolean, micros: ?number}} Cell
+ * @typedef {{id: string, path: string, pathInfo: PathInfo, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
  * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
  * @typedef {{good: boolean, verdict: string, steps: Step[], findings?: Finding[]}} Explanation

@@ -29,7 +29,7 @@ function renderTable(pager, headings, rows) {
  * @param {Member} node
  */
 function endpointText(node) {
-  return (node.state !== 'dead' && !node.path?.startsWith('websocket') && node.endpoint) || '–';
+  return (node.state !== 'dead' && node.pathInfo?.kind !== 'websocket' && node.endpoint) || '–';
 }
 
 /**

@@ -17,10 +17,9 @@ let cursor = {};
 function kindOf(cell) {
   if (!cell) return 'missing';
   if (cell.down) return 'down';
-  if (cell.path === 'direct' || cell.path === 'vxlan') return cell.path;
-  if (cell.path.startsWith('relayed')) return 'relayed';
-  if (cell.path.startsWith('websocket')) return 'websocket';
-  return cell.path === 'none' ? 'idle' : 'missing';
+  const { kind } = cell.pathInfo;
+  if (kind === 'none') return 'idle';
+  return kind === 'unknown' ? 'missing' : kind;
 }
 
 /**

@@ -2,8 +2,10 @@
 package warren.control.api;
 
 import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,15 @@ public final class AgentClient {
         return call(route, Route.Empty.REQUEST);
     }
 
+    /// Whether the agent runs a release that does not have the route.
+    public static boolean isUnknownRoute(RefusedException refused) {
+        return refused.getCause() instanceof FileNotFoundException;
+    }
+
+    public static boolean isAgentDown(RefusedException refused) {
+        return refused.getCause() instanceof ConnectException;
+    }
+
     private byte[] exchange(String method, String path, byte[] body, Duration limit)
             throws IOException {
         try (UnixHttp http = connect(limit)) {
@@ -52,7 +63,10 @@ public final class AgentClient {
                 throw new IOException("the agent's response is too long");
             }
             if (response.status() / 100 != 2) {
-                throw new RefusedException(problem(response.status(), answer));
+                var refused = new RefusedException(problem(response.status(), answer));
+                refused.initCause(
+                        response.status() == 404 ? new FileNotFoundException(path) : null);
+                throw refused;
             }
             return answer;
         } catch (SocketTimeoutException _) {
@@ -107,7 +121,7 @@ public final class AgentClient {
                                 "the agent is not running (cannot connect to " + socket + ")",
                                 "check `journalctl -u warren` for a startup error, and start it with `systemctl start warren` or `warren agent`",
                                 true));
-        refused.addSuppressed(cause);
+        refused.initCause(new ConnectException(cause.toString()));
         return refused;
     }
 

@@ -32,7 +32,6 @@ import warren.control.KeyStatus;
 import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.MatrixRequest;
-import warren.control.MatrixRow;
 import warren.control.Membership;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
@@ -40,8 +39,6 @@ import warren.control.NewDevice;
 import warren.control.NewInvitation;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.PeerStatus;
-import warren.control.PingReport;
 import warren.control.ProtectedAttachRequest;
 import warren.control.RevokeRequest;
 import warren.control.SecretStatus;
@@ -127,16 +124,16 @@ public final class Routes {
 
     public static final Route<Empty, Status> STATUS =
             get("/v1/status", object(Status.class), QUICK);
-    public static final Route<Empty, List<PeerStatus>> PEERS =
-            get("/v1/peers", array(PeerStatus.class), QUICK);
+    public static final Route<Empty, List<PeerDetail>> PEERS =
+            get("/v1/peers", array(PeerDetail.class), QUICK);
     public static final Route<Empty, AddressReport> ADDRESSES =
             get("/v1/addresses", object(AddressReport.class), QUICK);
     public static final Route<WhyRequest, Explanation> WHY =
             post("/v1/why", object(WhyRequest.class), object(Explanation.class), QUICK);
-    public static final Route<MatrixRequest, List<MatrixRow>> MATRIX =
-            post("/v1/matrix", object(MatrixRequest.class), array(MatrixRow.class), QUICK);
-    public static final Route<NodeRequest, PingReport> PING =
-            post("/v1/ping", object(NodeRequest.class), object(PingReport.class), QUICK);
+    public static final Route<MatrixRequest, List<RowDetail>> MATRIX =
+            post("/v1/matrix", object(MatrixRequest.class), array(RowDetail.class), QUICK);
+    public static final Route<NodeRequest, PingDetail> PING =
+            post("/v1/ping", object(NodeRequest.class), object(PingDetail.class), QUICK);
     public static final Route<Empty, Explanation> DOCTOR =
             get("/v1/doctor", object(Explanation.class), QUICK);
 

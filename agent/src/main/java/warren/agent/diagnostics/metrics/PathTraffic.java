@@ -53,7 +53,7 @@ public final class PathTraffic {
             if (hasBaseline) {
                 String kind =
                         peer.path() != null && peer.path().isIndirect()
-                                ? peer.pathKind()
+                                ? peer.pathKind().label()
                                 : "direct";
                 totals.merge(kind, now.since(before), ByteCounts::plus);
             }

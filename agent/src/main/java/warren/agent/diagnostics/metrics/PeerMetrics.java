@@ -90,6 +90,6 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
 
     /// A dead peer's last handshake stays recent for minutes.
     private static String usablePath(PeerSummary peer) {
-        return peer.member().state() == MemberState.DEAD ? "none" : peer.pathKind();
+        return peer.member().state() == MemberState.DEAD ? "none" : peer.pathKind().label();
     }
 }

@@ -12,6 +12,7 @@ import warren.agent.map.SelectedPath;
 import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.api.PathInfo;
 
 /// One peer and the path that carries its traffic now. Immutable.
 ///
@@ -35,26 +36,23 @@ public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath
         return member.state().name().toLowerCase(Locale.ROOT);
     }
 
-    /// The label of the path in metrics.
-    public String pathKind() {
+    public PathInfo.Kind pathKind() {
         return switch (path) {
-            case null -> "none";
-            case SelectedPath.Direct _ -> "direct";
-            case SelectedPath.Relayed _ -> "relayed";
-            case SelectedPath.Vxlan _ -> "vxlan";
-            case SelectedPath.WebSocket _ -> "websocket";
+            case null -> PathInfo.Kind.NONE;
+            case SelectedPath.Direct _ -> PathInfo.Kind.DIRECT;
+            case SelectedPath.Relayed _ -> PathInfo.Kind.RELAYED;
+            case SelectedPath.Vxlan _ -> PathInfo.Kind.VXLAN;
+            case SelectedPath.WebSocket _ -> PathInfo.Kind.WEBSOCKET;
         };
     }
 
-    /// The path as `warren peers` shows it.
-    public String pathText(NetworkMap map) {
+    public PathInfo pathInfo(NetworkMap map) {
         NodeId by = path == null ? null : path.by();
-        if (by == null) {
-            return pathKind();
+        PathInfo.Role role = null;
+        if (by == null && path instanceof SelectedPath.WebSocket connection) {
+            role = connection.isToEntryPoint() ? PathInfo.Role.ENTRY_POINT : PathInfo.Role.CLIENT;
         }
-        return (path instanceof SelectedPath.WebSocket ? "websocket, " : "")
-                + "relayed by "
-                + map.name(by);
+        return new PathInfo(pathKind(), by == null ? null : map.name(by), role);
     }
 
     public @Nullable String endpoint() {

@@ -36,6 +36,7 @@ import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
+import warren.control.api.PeerDetail;
 import warren.net.PeerState;
 
 /// Reports the map and the tunnel's counters in the records of the API. Thread-safe.
@@ -144,8 +145,10 @@ public record StatusReport(
     }
 
     /// The other nodes as `warren peers` shows them, with current counters.
-    public List<PeerStatus> peers() {
-        return summaries(currentContacts()).stream().map(this::status).toList();
+    public List<PeerDetail> peers() {
+        return summaries(currentContacts()).stream()
+                .map(it -> new PeerDetail(status(it), it.pathInfo(map.get())))
+                .toList();
     }
 
     /// The same peers with counters up to five seconds old. Waits for no loop.
@@ -194,7 +197,7 @@ public record StatusReport(
                 peer.member().address().toString(),
                 record.content().wireguardKey().toBase64(),
                 peer.state(),
-                peer.pathText(now),
+                peer.pathInfo(now).text(),
                 peer.endpoint(),
                 peer.handshakeSeconds(host.instant()),
                 state == null ? 0 : state.rxBytes(),

@@ -231,7 +231,7 @@ public record PathExplainer(
         PathVerdict.Path path =
                 new PathVerdict.Path(
                         summary.path(),
-                        summary.pathText(map.get()),
+                        summary.pathInfo(map.get()).text(),
                         mtu,
                         passesLarge,
                         reached,

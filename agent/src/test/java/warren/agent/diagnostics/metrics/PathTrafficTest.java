@@ -29,7 +29,8 @@ class PathTrafficTest {
                     Endpoint.of(IpAddress.parse("192.0.2.3"), 1), new NodeId(0, 3), 1280);
 
     private static final SelectedPath WEBSOCKET =
-            new SelectedPath.WebSocket(Endpoint.of(IpAddress.parse("127.64.0.1"), 1), null, 1280);
+            new SelectedPath.WebSocket(
+                    Endpoint.of(IpAddress.parse("127.64.0.1"), 1), null, 1280, true);
 
     @Test
     void countsEachByteOnce() {

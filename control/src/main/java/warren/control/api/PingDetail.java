@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control.api;
+
+import org.jspecify.annotations.Nullable;
+import warren.control.Message;
+import warren.control.PingReport;
+import warren.control.json.Inline;
+
+/// The response to `warren ping`, with the path as data.
+public record PingDetail(@Inline PingReport report, @Nullable PathInfo pathInfo)
+        implements Message {
+    @Override
+    public PathInfo pathInfo() {
+        return PathInfo.orParse(pathInfo, report.path());
+    }
+}
