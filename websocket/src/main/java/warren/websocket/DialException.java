@@ -46,18 +46,26 @@ public final class DialException extends IOException {
     }
 
     private final Kind kind;
+    private final boolean viaProxy;
 
     public DialException(Kind kind, String message) {
         super(message);
+        this.viaProxy = false;
         this.kind = kind;
     }
 
-    DialException(Kind kind, String message, IOException cause) {
+    DialException(Kind kind, String message, boolean viaProxy, IOException cause) {
         super(message, cause);
+        this.viaProxy = viaProxy;
         this.kind = kind;
     }
 
     public Kind kind() {
         return kind;
+    }
+
+    /// Whether the connection went through an HTTP proxy.
+    public boolean viaProxy() {
+        return viaProxy;
     }
 }

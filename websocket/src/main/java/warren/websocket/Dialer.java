@@ -32,7 +32,8 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
-    /// @param watchdog closes the connection; the caller gives it a new condition
+    /// @param watchdog closes the connection after the handshake timeout, so the caller must set a
+    ///     new condition
     record Dialed(WebSocketConnection connection, BatchingSocket socket, Watchdog watchdog) {}
 
     Dialer(ProxySettings proxies) {
@@ -82,7 +83,8 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
         };
     }
 
-    /// @param ofStep applies unless the exception is more specific
+    /// @param ofStep the kind of failure to report, unless the exception has a more specific kind
+    /// @param step names the proxy; empty for a direct connection
     private static DialException failure(Kind ofStep, String step, IOException e) {
         Kind kind = e instanceof DialException known ? known.kind() : ofStep;
         String reason;
@@ -94,7 +96,7 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
         } else {
             reason = (e instanceof SSLException ? "TLS failed: " : "") + e.getMessage();
         }
-        return new DialException(kind, step + reason, e);
+        return new DialException(kind, step + reason, !step.isEmpty(), e);
     }
 
     /// Tries each address of the host.
@@ -130,7 +132,7 @@ record Dialer(ProxySettings proxies, List<Path> authorities) {
                                 .createSocket(socket, url.host(), url.port(), true);
         SSLParameters parameters = tls.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        if (url.address() == null) { // by default, a name without a dot is not sent
+        if (url.address() == null) { // by default, the JDK omits SNI for a name without a dot
             parameters.setServerNames(List.of(new SNIHostName(url.host())));
         }
         tls.setSSLParameters(parameters);

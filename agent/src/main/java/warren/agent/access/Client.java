@@ -17,13 +17,14 @@ import warren.cluster.node.OverlayNetwork;
 /// A name on one network.
 ///
 /// @param key see [ClientNames]
-record Client(String key, ContainerNetwork network) {
+public record Client(String key, ContainerNetwork network) {
     static Client of(NamedAddress name, OverlayNetwork overlay) {
         return new Client(name.name(), overlay.around(name.address()));
     }
 
     /// The clients that an entry names; none for `*`.
-    static List<Client> of(AccessRule.Entry entry, Container target, OverlayNetwork overlay) {
+    public static List<Client> of(
+            AccessRule.Entry entry, Container target, OverlayNetwork overlay) {
         ContainerNetwork network = overlay.around(target.address());
         return entry.isForAnyone()
                 ? List.of()

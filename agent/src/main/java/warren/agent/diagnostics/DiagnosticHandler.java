@@ -8,10 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.doctor.JoinPortCheck;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.why.PathEndInspector;
 import warren.agent.diagnostics.why.PathExplainer;
 import warren.agent.diagnostics.why.RuleChecks;
 import warren.agent.host.DiagnosticDatagram;
+import warren.agent.problem.CheckResult;
 import warren.cluster.node.Member;
 import warren.control.ContainerStatus;
 import warren.control.Explanation;
@@ -59,19 +61,25 @@ record DiagnosticHandler(
             case SIDE ->
                     about == null
                             ? null
-                            : inspector
-                                    .check(about, target == null ? null : address(target))
+                            : Steps.encode(
+                                            inspector.check(
+                                                    about, target == null ? null : address(target)))
                                     .json();
             case PING -> about == null ? null : ping.ping(about, null).json();
             case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
             case ACCESS ->
-                    rules.handle(request.node(), Objects.requireNonNullElse(target, "")).json();
+                    encode(rules.handle(request.node(), Objects.requireNonNullElse(target, "")));
             case RULES -> Message.json(ruleList.handle(Objects.requireNonNullElse(target, "")));
             case KNOCK ->
                     about == null
                             ? null
-                            : joinPort.connectTo(about, JoinPortCheck.NO_NAT.equals(target)).json();
+                            : encode(
+                                    joinPort.connectTo(about, JoinPortCheck.NO_NAT.equals(target)));
         };
+    }
+
+    private byte[] encode(CheckResult result) {
+        return Steps.encode(client.map().get().own().name(), result);
     }
 
     private static IpAddress address(String text) throws IOException {

@@ -34,6 +34,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.Refusal;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.node.Member;
@@ -41,7 +42,6 @@ import warren.control.Explanation;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
-import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.control.api.PingDetail;
 import warren.control.api.Routes;
@@ -70,7 +70,7 @@ public final class DiagnosticsFeature implements Feature {
 
     public DiagnosticsFeature(
             NodeCore core,
-            Registry registry,
+            HostChecks local,
             PathLoop paths,
             StatusReport report,
             Names names,
@@ -81,7 +81,6 @@ public final class DiagnosticsFeature implements Feature {
         GossipLoop gossip = core.gossip();
         this.map = core.map();
         this.report = report;
-        var local = new HostChecks(host, map, registry);
         boolean perPeer = core.config().services().metricsPerPeer();
         this.metrics =
                 new NodeMetrics(
@@ -168,13 +167,13 @@ public final class DiagnosticsFeature implements Feature {
         Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
         TargetResolver.Service service = targets.service(request.to());
         Target end = targets.find(service.name());
-        Step rule = end == null ? null : rules.check(start, end, service.ports());
+        CheckResult rule = end == null ? null : rules.check(start, end, service.ports());
         if (rule == null) {
             return explainPath(start, service.name());
         }
         return rule.isBad()
-                ? RuleChecks.refusal(rule)
-                : RuleChecks.append(explainPath(start, service.name()), rule);
+                ? rules.refusal(rule)
+                : rules.append(explainPath(start, service.name()), rule);
     }
 
     private Explanation explainPath(Target start, String to) throws IOException {

@@ -3,6 +3,8 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.agent.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 
@@ -31,8 +33,10 @@ record Nft(String program) {
     private String file() throws IOException {
         Path file = Tool.find(program);
         if (file == null) {
-            throw new IOException(
-                    "the program nft is missing; install nftables with apt-get or dnf");
+            throw new ProblemException(
+                    ProblemCode.RULESET_FAILED.of(
+                            "the program nft is missing", "install nftables with apt-get or dnf"),
+                    null);
         }
         return file.toString();
     }

@@ -7,6 +7,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.agent.process.Tool;
 
 /// An optional part of the kernel's nftables. The ruleset works without each of them.
@@ -67,16 +69,18 @@ public enum NftFeature {
         try {
             nft.check(table(""));
         } catch (Tool.ExitException e) {
-            throw new IOException(
-                    e.getMessage()
-                            + "; check that `nft list tables` works as root and that the"
-                            + " kernel has CONFIG_NF_TABLES_INET",
+            throw new ProblemException(
+                    ProblemCode.RULESET_FAILED.of(
+                            String.valueOf(e.getMessage()),
+                            "check that `nft list tables` works as root and that the kernel has CONFIG_NF_TABLES_INET"),
                     e);
         }
         if (!accepts(nft, conntrack)) {
-            throw new IOException(
-                    "the kernel lacks CONFIG_NFT_CT (conntrack); install the module nft_ct, or reboot"
-                            + " if the kernel was upgraded");
+            throw new ProblemException(
+                    ProblemCode.RULESET_FAILED.of(
+                            "the kernel lacks CONFIG_NFT_CT (conntrack)",
+                            "install the module nft_ct, or reboot if the kernel was upgraded"),
+                    null);
         }
         Set<NftFeature> missing = EnumSet.noneOf(NftFeature.class);
         for (NftFeature feature : values()) {

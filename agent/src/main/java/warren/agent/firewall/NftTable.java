@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemException;
 import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -203,7 +204,10 @@ final class NftTable implements AutoCloseable {
     }
 
     private static IOException failure(IOException cause) {
-        return new IOException("cannot load the nftables ruleset: " + cause.getMessage(), cause);
+        String context = "cannot load the nftables ruleset: ";
+        return cause instanceof ProblemException known
+                ? known.withContext(context)
+                : new IOException(context + cause.getMessage(), cause);
     }
 
     private boolean isDamaged() {

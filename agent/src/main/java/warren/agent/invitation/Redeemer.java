@@ -186,6 +186,6 @@ public final class Redeemer {
 
     private static RefusedException refused(
             String error, @Nullable String hint, boolean retryable) {
-        return new RefusedException(new Problem("cannot join: " + error, hint, retryable));
+        return Refusal.ofJoin(new Problem(error, hint, retryable));
     }
 }

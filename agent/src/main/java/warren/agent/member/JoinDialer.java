@@ -27,7 +27,6 @@ public record JoinDialer(
         ClusterSecret secret,
         Identity identity,
         JoinInitiator.Objection objection) {
-    static final String NO_ANSWER = "no member answered: ";
 
     public JoinDialer(Host host, ClusterId cluster, ClusterSecret secret, Identity identity) {
         this(host, cluster, secret, identity, _ -> null);
@@ -44,8 +43,12 @@ public record JoinDialer(
 
         private final @Nullable JoinFailure reason;
 
-        NotJoinedException(String message, @Nullable JoinFailure reason) {
-            super(message);
+        /// What happened at each address.
+        final String details;
+
+        NotJoinedException(String details, @Nullable JoinFailure reason) {
+            super(reason == null ? "no member answered: " + details : details);
+            this.details = details;
             this.reason = reason;
         }
 
@@ -82,7 +85,7 @@ public record JoinDialer(
                 reasons.add(seed + " (unknown host)");
             }
         }
-        var unanswered = new NotJoinedException(NO_ANSWER + String.join(", ", reasons), null);
+        var unanswered = new NotJoinedException(String.join(", ", reasons), null);
         failures.forEach(unanswered::addSuppressed);
         throw unanswered;
     }

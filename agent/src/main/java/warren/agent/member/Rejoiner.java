@@ -146,11 +146,10 @@ public final class Rejoiner {
                     }
                     throw e;
                 }
-                failures.add(String.valueOf(e.getMessage()).replace(JoinDialer.NO_ANSWER, ""));
+                failures.add(e.details);
             }
         }
-        throw new JoinDialer.NotJoinedException(
-                (reason == null ? JoinDialer.NO_ANSWER : "") + String.join(", ", failures), reason);
+        throw new JoinDialer.NotJoinedException(String.join(", ", failures), reason);
     }
 
     /// Gives the member the record that lists the secret just received. Until it has that record,

@@ -14,6 +14,7 @@ import warren.agent.dns.DnsQuery;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NamedAddress;
+import warren.control.Finding;
 
 /// The DNS part of `warren doctor`: real queries from inside the containers' namespaces.
 
@@ -42,26 +43,27 @@ record DnsCheck(DnsListeners listeners) {
     private CheckResult checkAll(List<Container> containers) {
         List<String> problems = listeners.problems();
         if (!problems.isEmpty()) {
-            return CheckResult.failed(ABOUT, ProblemCode.DNS_FAILED, problems.getFirst());
+            return CheckResult.failed(
+                    ABOUT, ProblemCode.DNS_FAILED.of(problems.getFirst(), ProblemCode.SEE_LOG));
         }
         if (containers.isEmpty()) {
             return CheckResult.inconclusive(ABOUT, "not tested: this node has no containers");
         }
         for (Container container : containers) {
-            String problem = check(container);
+            Finding problem = check(container);
             if (problem != null) {
-                return CheckResult.failed(ABOUT, ProblemCode.DNS_FAILED, problem);
+                return CheckResult.failed(ABOUT, problem);
             }
         }
         return CheckResult.passed(ABOUT, "every container resolves its own name, over UDP and TCP");
     }
 
     /// Looks up the container's own name under our domain, which no other resolver knows.
-    private @Nullable String check(Container container) {
+    private @Nullable Finding check(Container container) {
         if (container.isUnnamed()) {
-            return "Docker has not reported the name of the container at "
-                    + container.address()
-                    + "; check the docker-socket setting";
+            return ProblemCode.DNS_FAILED.of(
+                    "Docker has not reported the name of the container at " + container.address(),
+                    "check the docker-socket setting");
         }
         String own = NamedAddress.ofTitle(container.title()) + "." + Names.DOMAIN;
         boolean hasName = DnsQuery.isName(own);
@@ -75,14 +77,17 @@ record DnsCheck(DnsListeners listeners) {
                         listeners.queryFrom(container, DnsQuery.of(name, DnsQuery.A, tcp));
                 if (DnsHeader.code(response) != DnsHeader.NOERROR
                         || (hasName && DnsHeader.answerCount(response) == 0)) {
-                    return failed
-                            + ": another server responds; the agent restores the container's nftables table warren_dns within 30 s";
+                    return ProblemCode.DNS_FAILED.of(
+                            failed + ": another server responds",
+                            "the agent restores the container's nftables table warren_dns within 30 s");
                 }
             } catch (IOException e) {
-                return failed
-                        + " ("
-                        + Objects.requireNonNullElse(e.getMessage(), "port unreachable")
-                        + "); the container needs its routes, and its firewall must allow loopback traffic and keep the nftables table warren_dns";
+                return ProblemCode.DNS_FAILED.of(
+                        failed
+                                + " ("
+                                + Objects.requireNonNullElse(e.getMessage(), "port unreachable")
+                                + ")",
+                        "the container needs its routes, and its firewall must allow loopback traffic and keep the nftables table warren_dns");
             }
         }
         return null;

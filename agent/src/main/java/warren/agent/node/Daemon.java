@@ -240,13 +240,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     private static Finding joinFailure(IOException failure) {
-        Problem problem =
-                failure instanceof RefusedException refused
-                        ? refused.problem()
-                        : new Problem(String.valueOf(failure.getMessage()), null);
+        Problem problem = Refusal.reason(failure);
         return ProblemCode.JOIN_FAILED.of(
-                "the last `warren join` failed: "
-                        + problem.error().replaceFirst("^cannot join: ", ""),
+                "the last `warren join` failed: " + problem.error(),
                 Objects.requireNonNullElse(problem.hint(), "fix that and join again"));
     }
 

@@ -13,6 +13,7 @@ import warren.agent.config.ServiceSettings;
 import warren.agent.container.Attacher;
 import warren.agent.device.gateway.DeviceFeature;
 import warren.agent.diagnostics.DiagnosticsFeature;
+import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteHealth;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.docker.DockerEngine;
@@ -124,7 +125,8 @@ final class NodeComponents {
         diagnostics =
                 new DiagnosticsFeature(
                         core,
-                        registry,
+                        new HostChecks(
+                                host, core.map(), registry, dataPlane.webSockets::entryFailures),
                         dataPlane.paths,
                         report,
                         dataPlane.names,

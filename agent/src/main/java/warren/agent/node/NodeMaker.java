@@ -127,7 +127,7 @@ final class NodeMaker {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw new RefusedException(failure(e, invited, credentials.seeds));
+            throw Refusal.ofJoin(failure(e, invited, credentials.seeds));
         }
     }
 
@@ -136,12 +136,12 @@ final class NodeMaker {
     private static Problem failure(
             JoinDialer.NotJoinedException e, boolean invited, JoinSeeds seeds) {
         if (invited && e.reason() == JoinFailure.OUTDATED) {
-            return new Problem("cannot join: the secret was rotated meanwhile", "try again", true);
+            return new Problem("the secret was rotated meanwhile", "try again", true);
         }
         boolean unanswered = e.reason() == null;
         String hint =
                 unanswered && !invited ? seeds.hint("token", List.of(e.getSuppressed())) : null;
-        return new Problem("cannot join: " + e.getMessage(), hint, unanswered);
+        return new Problem(e.getMessage(), hint, unanswered);
     }
 
     private Credentials fromToken(JoinRequest request) throws RefusedException {

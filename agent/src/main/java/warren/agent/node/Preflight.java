@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import warren.agent.config.AgentConfig;
 import warren.agent.diagnostics.doctor.DoctorReport;
 import warren.agent.firewall.PacketFilter;
@@ -14,8 +15,10 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
 import warren.control.Explanation;
 import warren.control.Finding;
+import warren.control.Problem;
 import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.
@@ -80,7 +83,9 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
             test.run();
             report.add(CheckResult.passed(about, "no other program uses the port"));
         } catch (IOException e) {
-            report.add(CheckResult.failed(about, code, String.valueOf(e.getMessage())));
+            Problem problem = Refusal.reason(e);
+            String remedy = Objects.requireNonNullElse(problem.hint(), ProblemCode.SEE_LOG);
+            report.add(CheckResult.failed(about, code.of(problem.error(), remedy)));
         }
     }
 }

@@ -5,16 +5,31 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
+import warren.control.Step.State;
 
-/// The result of any health check or test.
+/// The result of any health check or test. Diagnostics use only this type, and convert it to
+/// the API's steps at the end.
 ///
 /// @param about its subject, in a word or two
-/// @param summary what `doctor` prints if there are no findings
-/// @param conclusive false if the check could neither pass nor fail
+/// @param summary what is printed if there are no findings
+/// @param node the name of the node that ran the check; null for this node
 public record CheckResult(
-        String about, String summary, boolean conclusive, List<Finding> findings) {
+        String about, State state, String summary, List<Finding> findings, @Nullable String node) {
+    /// @param conclusive false if the absence of findings proves nothing
+    public CheckResult(String about, String summary, boolean conclusive, List<Finding> findings) {
+        this(about, stateOf(conclusive, findings), summary, List.copyOf(findings), null);
+    }
+
     public CheckResult(String about, String summary, List<Finding> findings) {
-        this(about, summary, true, List.copyOf(findings));
+        this(about, summary, true, findings);
+    }
+
+    private static State stateOf(boolean conclusive, List<Finding> findings) {
+        if (findings.stream()
+                .anyMatch(it -> ProblemCode.impact(it) != ProblemCode.Impact.ADVISORY)) {
+            return State.BAD;
+        }
+        return conclusive && findings.isEmpty() ? State.GOOD : State.UNKNOWN;
     }
 
     public static CheckResult of(String about, String summary, @Nullable Finding finding) {
@@ -25,13 +40,25 @@ public record CheckResult(
         return of(about, summary, null);
     }
 
-    /// @param message the cause, a semicolon and the remedy
-    public static CheckResult failed(String about, ProblemCode code, String message) {
-        return of(about, "", code.parse(message));
+    public static CheckResult failed(String about, Finding finding) {
+        return of(about, finding.line(), finding);
+    }
+
+    /// A failed test whose cause another result names.
+    public static CheckResult symptom(String about, String summary) {
+        return new CheckResult(about, State.BAD, summary, List.of(), null);
     }
 
     public static CheckResult inconclusive(String about, String summary) {
         return new CheckResult(about, summary, false, List.of());
+    }
+
+    public CheckResult on(@Nullable String name) {
+        return new CheckResult(about, state, summary, findings, name);
+    }
+
+    public boolean isBad() {
+        return state == State.BAD;
     }
 
     public static List<Finding> findingsOf(List<CheckResult> checks) {

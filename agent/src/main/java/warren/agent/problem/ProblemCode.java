@@ -126,6 +126,9 @@ public enum ProblemCode {
         ADVISORY
     }
 
+    /// The remedy for a failure of which nothing more is known.
+    public static final String SEE_LOG = "check `journalctl -u warren`";
+
     private final Impact impact;
 
     ProblemCode(Impact impact) {
@@ -138,12 +141,6 @@ public enum ProblemCode {
 
     public Finding of(String cause, String remedy) {
         return new Finding(label(), cause, remedy, null, null);
-    }
-
-    /// @param line the cause, a semicolon and the remedy
-    public Finding parse(String line) {
-        String[] parts = line.split("; ", 2);
-        return of(parts[0], parts.length == 2 ? parts[1] : "check `journalctl -u warren`");
     }
 
     public boolean matches(Finding finding) {

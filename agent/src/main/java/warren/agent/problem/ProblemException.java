@@ -22,4 +22,12 @@ public final class ProblemException extends IOException {
                 ? known.finding
                 : otherwise.of(String.valueOf(failure.getMessage()), remedy);
     }
+
+    /// The same failure, with a prefix before its cause.
+    public ProblemException withContext(String prefix) {
+        String cause = prefix + finding.cause();
+        return new ProblemException(
+                new Finding(finding.code(), cause, finding.remedy(), finding.command(), null),
+                this);
+    }
 }

@@ -81,16 +81,16 @@ public final class FirewallStep {
     /// Describes a failure to load the ruleset. Unless an earlier ruleset is still in force, it
     /// also stops all overlay traffic.
     ProblemException failClosed(Snapshot snapshot, IOException e) throws IOException {
-        Finding failure =
+        Finding finding =
                 ProblemException.finding(e, ProblemCode.RULESET_FAILED, "check that `nft` works");
-        if (!filter.isRulesetLoaded()) {
-            for (Change change : KernelPlan.closed(snapshot)) {
-                kernel.apply(change);
-            }
-            String cause = "all overlay traffic is stopped: " + failure.cause();
-            failure = new Finding(failure.code(), cause, failure.remedy(), failure.command(), null);
+        var failure = new ProblemException(finding, e);
+        if (filter.isRulesetLoaded()) {
+            return failure;
         }
-        return new ProblemException(failure, e);
+        for (Change change : KernelPlan.closed(snapshot)) {
+            kernel.apply(change);
+        }
+        return failure.withContext("all overlay traffic is stopped: ");
     }
 
     /// Lets container traffic through the host's own firewall.

@@ -119,21 +119,7 @@ public final class EntryDialing {
                         ? "; if the URL has changed, repeat `warren join -` with its invitation"
                         : "";
         return ProblemCode.WEBSOCKET_UNREACHABLE.of(
-                subject(entryPoint) + reasons, remedy(all) + moved);
-    }
-
-    /// Whether the finding reports that the entry point with this name is unreachable.
-    public static boolean isAbout(Finding finding, String entryPoint) {
-        return finding.cause().startsWith(subject(entryPoint));
-    }
-
-    /// Whether the finding reports a failed connection through an HTTP proxy.
-    public static boolean involvesProxy(Finding finding) {
-        return ProblemCode.WEBSOCKET_UNREACHABLE.matches(finding)
-                && finding.cause().contains("the proxy ");
-    }
-
-    private static String subject(String entryPoint) {
-        return "cannot connect to the entry point " + entryPoint + " at ";
+                "cannot connect to the entry point " + entryPoint + " at " + reasons,
+                remedy(all) + moved);
     }
 }

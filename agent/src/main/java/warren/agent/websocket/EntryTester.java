@@ -18,6 +18,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.net.WebSocketUrl;
+import warren.websocket.DialException;
 import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
 
@@ -31,7 +32,7 @@ final class EntryTester {
     private final ProxySettings proxies;
     private final Rejoiner rejoiner;
     private final Set<NodeId> running = ConcurrentHashMap.newKeySet();
-    private final Map<NodeId, Finding> failures = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, EntryFailure> failures = new ConcurrentSkipListMap<>();
     private volatile Set<NodeId> missed = Set.of();
 
     EntryTester(Host host, ProxySettings proxies, Rejoiner rejoiner) {
@@ -83,7 +84,11 @@ final class EntryTester {
                 reasons.put(url, e);
             }
         }
-        failures.put(member.id(), EntryDialing.unreachable(member.name(), reasons));
+        boolean viaProxy =
+                reasons.values().stream()
+                        .anyMatch(it -> it instanceof DialException dial && dial.viaProxy());
+        Finding finding = EntryDialing.unreachable(member.name(), reasons);
+        failures.put(member.id(), new EntryFailure(member.id(), viaProxy, finding));
         return null;
     }
 
@@ -93,10 +98,7 @@ final class EntryTester {
         failures.keySet().retainAll(entryPoints);
     }
 
-    List<Finding> problems() {
-        return failures.entrySet().stream()
-                .filter(it -> missed.contains(it.getKey()))
-                .map(Map.Entry::getValue)
-                .toList();
+    List<EntryFailure> failures() {
+        return failures.values().stream().filter(it -> missed.contains(it.entryPoint())).toList();
     }
 }

@@ -203,8 +203,15 @@ public final class WebSocketService implements WebSockets, Feature {
     }
 
     public List<Finding> problems() {
-        return Stream.of(own.problems(), Stream.ofNullable(problem).toList(), tester.problems())
+        return Stream.of(
+                        own.problems(),
+                        Stream.ofNullable(problem).toList(),
+                        entryFailures().stream().map(EntryFailure::finding).toList())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    public List<EntryFailure> entryFailures() {
+        return tester.failures();
     }
 }

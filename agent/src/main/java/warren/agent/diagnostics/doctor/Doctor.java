@@ -38,7 +38,7 @@ import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PathSide;
 import warren.control.PeerCount;
-import warren.control.Step;
+import warren.control.api.StepDetail;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
@@ -79,7 +79,6 @@ public record Doctor(
     }
 
     private void test(DoctorReport report) {
-        String here = map.get().own().name();
         if (!report.has(ProblemCode.RULESET_OUTDATED)) {
             report.testNftables(filter);
         }
@@ -98,7 +97,7 @@ public record Doctor(
         }
         report.add(nat(map.get()));
         if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
-            vxlan(map.get()).forEach(result -> report.addTest(here, result));
+            vxlan(map.get()).forEach(report::addTest);
         }
         report.add(mtu(map.get()));
         FastPathStatus fast = fastPath.get();
@@ -109,7 +108,7 @@ public record Doctor(
             report.add(devices.port(all));
         }
         if (!report.has(ProblemCode.FIREWALL_DROPS_DNS)) {
-            names.check().forEach(result -> report.addTest(here, result));
+            names.check().forEach(report::addTest);
         }
     }
 
@@ -121,13 +120,13 @@ public record Doctor(
         List<Member> candidates = preferred.isEmpty() ? connected : preferred;
         List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
         boolean restricted = RestrictedNetworks.isRestricted(now);
-        List<Step> attempts =
-                request(asked, Ask.KNOCK, restricted ? null : JoinPortCheck.NO_NAT, Step.class);
-        for (Step step :
-                JoinPortCheck.interpret(
-                        now.own().name(), attempts, restricted || preferred.isEmpty())) {
-            report.addTest(step.node(), Steps.result(step, ProblemCode.JOIN_PORT_BLOCKED));
-        }
+        String nat = restricted ? null : JoinPortCheck.NO_NAT;
+        List<CheckResult> attempts =
+                request(asked, Ask.KNOCK, nat, StepDetail.class).stream()
+                        .map(it -> Steps.decode(it, ProblemCode.JOIN_PORT_BLOCKED))
+                        .toList();
+        JoinPortCheck.interpret(now.own().name(), attempts, restricted || preferred.isEmpty())
+                .forEach(report::addTest);
     }
 
     /// Asks other members about this node.

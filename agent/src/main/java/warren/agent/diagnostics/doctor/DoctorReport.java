@@ -10,6 +10,7 @@ import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.ProblemException;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.Step;
@@ -17,7 +18,7 @@ import warren.control.Step;
 /// Collects the output of `warren doctor`.
 public final class DoctorReport {
     private final String node;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<CheckResult> results = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
     public DoctorReport(String node) {
@@ -25,16 +26,14 @@ public final class DoctorReport {
     }
 
     public void add(CheckResult check) {
-        steps.addAll(Steps.of(node, check));
+        results.add(check);
         findings.addAll(check.findings());
     }
 
     /// Adds a test that is repeated for several peers or containers. Each kind of failure becomes
     /// one finding.
-    ///
-    /// @param by the node that ran it
-    void addTest(String by, CheckResult test) {
-        steps.addAll(Steps.of(by, test));
+    void addTest(CheckResult test) {
+        results.add(test);
         test.findings().stream()
                 .filter(it -> findings.stream().noneMatch(known -> known.code().equals(it.code())))
                 .forEach(findings::add);
@@ -47,8 +46,9 @@ public final class DoctorReport {
             add(CheckResult.passed("nftables", "the kernel and `nft` accept the ruleset"));
             missing.forEach(it -> add(CheckResult.inconclusive("nftables", it.absence())));
         } catch (IOException e) {
-            String reason = String.valueOf(e.getMessage());
-            addTest(node, CheckResult.failed("nftables", ProblemCode.RULESET_FAILED, reason));
+            Finding failure =
+                    ProblemException.finding(e, ProblemCode.RULESET_FAILED, ProblemCode.SEE_LOG);
+            addTest(CheckResult.failed("nftables", failure));
         }
     }
 
@@ -57,6 +57,7 @@ public final class DoctorReport {
     }
 
     public Explanation finish(String healthy) {
+        List<Step> steps = Steps.of(node, results);
         List<Step> bad = steps.stream().filter(Step::isBad).toList();
         if (bad.isEmpty()) {
             return new Explanation(true, healthy, steps, findings);

@@ -13,6 +13,8 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.map.LiveMap;
 import warren.agent.member.Rejoiner;
+import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.control.Step;
@@ -29,7 +31,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     public static final String NO_NAT = "no-nat";
 
     /// Connects to a node's join port, at the addresses in its signed record.
-    public Step connectTo(Member node, boolean withoutNat) throws IOException {
+    public CheckResult connectTo(Member node, boolean withoutNat) throws IOException {
         HostNetwork here;
         try (Kernel kernel = host.openKernel()) {
             here = new HostNetwork(kernel.snapshot());
@@ -44,34 +46,32 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
         AsyncResult.await(host, tried, CONNECT_TIMEOUT);
         for (int i = 0; i < all.size(); i++) {
             if (Boolean.TRUE.equals(tried.get(i).value())) {
-                return Step.good(name(), about, "this node can connect to " + all.get(i));
+                return CheckResult.passed(about, "this node can connect to " + all.get(i));
             }
         }
         if (all.isEmpty()) {
-            return Step.unknown(
-                    name(), about, "this node has no route to any address of the other node");
+            return CheckResult.inconclusive(
+                    about, "this node has no route to any address of the other node");
         }
         if (!withoutNat && !node.record().content().relays().isEmpty()) {
-            return Step.unknown(
-                    name(),
+            return CheckResult.inconclusive(
                     about,
                     "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
                             .formatted(name(), node.record().name()));
         }
         if (RestrictedNetworks.isRestricted(map.get())
                 && all.stream().noneMatch(it -> it.isLiteral() && here.isNear(it.address()))) {
-            return Step.unknown(
-                    name(),
+            return CheckResult.inconclusive(
                     about,
                     "%s cannot connect to %s at %s, but the network of %1$s may block that port"
                             .formatted(name(), node.record().name(), all));
         }
-        return Step.bad(
-                name(),
+        String other = node.record().name();
+        return CheckResult.failed(
                 about,
-                ("%s cannot connect to %s at %s; open that port on %2$s, which nodes"
-                                + " need to join and rejoin")
-                        .formatted(name(), node.record().name(), all));
+                ProblemCode.JOIN_PORT_BLOCKED.of(
+                        "%s cannot connect to %s at %s".formatted(name(), other, all),
+                        "open that port on " + other + ", which nodes need to join and rejoin"));
     }
 
     /// At another site the same private address may be this host's own.
@@ -96,7 +96,8 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     ///
     /// @param restricted whether this node or the members that were asked are in a restricted
     ///     network
-    static List<Step> interpret(String self, List<Step> attempts, boolean restricted) {
+    static List<CheckResult> interpret(
+            String self, List<CheckResult> attempts, boolean restricted) {
         boolean open = attempts.stream().anyMatch(it -> it.state() == Step.State.GOOD);
         if (!open && !restricted) {
             return attempts;
@@ -110,10 +111,10 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                 .toList();
     }
 
-    private static Step inconclusive(Step failed, String self, String reason) {
-        return Step.unknown(
-                failed.node(),
-                failed.about(),
-                "%s cannot connect to %s, %s".formatted(failed.node(), self, reason));
+    private static CheckResult inconclusive(CheckResult failed, String self, String reason) {
+        return CheckResult.inconclusive(
+                        failed.about(),
+                        "%s cannot connect to %s, %s".formatted(failed.node(), self, reason))
+                .on(failed.node());
     }
 }

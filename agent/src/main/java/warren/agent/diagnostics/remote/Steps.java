@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.control.PathSide;
 import warren.control.Step;
+import warren.control.api.StepDetail;
 
-/// Converts between findings and the steps of an explanation, which are all that older agents
-/// understand.
+/// Converts between [CheckResult]s and the steps that the API and other agents understand.
 public final class Steps {
-    /// Claims no more than the counters show: they do not cover the ports for joins and relays.
-    public static final String NO_DROPS =
-            "no recent drops of tunnel or container traffic were counted";
 
     /// Older agents decide by these subjects what a step can explain.
     private static final Map<String, ProblemCode> SUBJECTS =
@@ -34,46 +35,73 @@ public final class Steps {
 
     private Steps() {}
 
-    public static Step of(String node, String about, Finding finding) {
-        boolean advisory = ProblemCode.impact(finding) == ProblemCode.Impact.ADVISORY;
-        return new Step(
-                node, about, advisory ? Step.State.UNKNOWN : Step.State.BAD, finding.line());
-    }
-
-    /// A step for a [PathSide].
-    public static Step of(String node, Finding finding) {
-        return of(
-                node,
+    /// The result for a finding at one end of a path.
+    public static CheckResult onPath(Finding finding) {
+        String about =
                 SUBJECTS.entrySet().stream()
                         .filter(each -> each.getValue().matches(finding))
                         .map(Map.Entry::getKey)
                         .findFirst()
-                        .orElse("agent"),
-                finding);
+                        .orElse("agent");
+        return CheckResult.failed(about, finding);
     }
 
-    public static List<Step> of(String node, CheckResult check) {
-        Step.State state = check.conclusive() ? Step.State.GOOD : Step.State.UNKNOWN;
-        return check.findings().isEmpty()
-                ? List.of(new Step(node, check.about(), state, check.summary()))
-                : check.findings().stream().map(each -> of(node, check.about(), each)).toList();
+    /// One step for each finding, and for each result without findings.
+    ///
+    /// @param self this node's name
+    public static List<Step> of(String self, List<CheckResult> checks) {
+        List<Step> steps = new ArrayList<>();
+        for (CheckResult check : checks) {
+            String node = Objects.requireNonNullElse(check.node(), self);
+            if (check.findings().isEmpty()) {
+                steps.add(new Step(node, check.about(), check.state(), check.summary()));
+            }
+            for (Finding finding : check.findings()) {
+                Step.State state = CheckResult.failed(check.about(), finding).state();
+                steps.add(new Step(node, check.about(), state, finding.line()));
+            }
+        }
+        return steps;
     }
 
-    public static List<Finding> findings(PathSide side) {
-        return side.findings().isEmpty()
-                ? side.steps().stream().filter(Step::isBad).map(Steps::finding).toList()
-                : side.findings();
+    public static byte[] encode(String self, CheckResult check) {
+        Finding finding = check.findings().isEmpty() ? null : check.findings().getFirst();
+        return new StepDetail(of(self, List.of(check)).getFirst(), finding).json();
     }
 
-    private static Finding finding(Step bad) {
-        return SUBJECTS.getOrDefault(bad.about(), ProblemCode.RECONCILE_FAILED).parse(bad.text());
+    public static PathSide encode(PathEnd end) {
+        return new PathSide(
+                end.node(),
+                end.clockMillis(),
+                end.heardSeconds(),
+                of(end.node(), end.checks()),
+                end.findings());
     }
 
-    /// @param code of the finding if the step is a bad one
-    public static CheckResult result(Step step, ProblemCode code) {
-        return step.isBad()
-                ? CheckResult.failed(step.about(), code, step.text())
-                : new CheckResult(
-                        step.about(), step.text(), step.state() == Step.State.GOOD, List.of());
+    /// @param code of the finding, if an older agent sends a bad step as text only
+    public static CheckResult decode(StepDetail detail, ProblemCode code) {
+        Step step = detail.step();
+        Finding sent = detail.finding();
+        List<Finding> findings =
+                step.isBad() ? List.of(sent != null ? sent : parse(step, code)) : List.of();
+        return new CheckResult(step.about(), step.state(), step.text(), findings, step.node());
+    }
+
+    /// A side lists its findings in the order of its bad steps.
+    public static PathEnd decode(PathSide side) {
+        Queue<Finding> findings = new ArrayDeque<>(side.findings());
+        List<CheckResult> checks = new ArrayList<>();
+        for (Step step : side.steps()) {
+            ProblemCode code = SUBJECTS.getOrDefault(step.about(), ProblemCode.RECONCILE_FAILED);
+            checks.add(decode(new StepDetail(step, step.isBad() ? findings.poll() : null), code));
+        }
+        findings.forEach(it -> checks.add(onPath(it).on(side.node())));
+        return new PathEnd(side.node(), side.clockMillis(), side.heardSeconds(), checks);
+    }
+
+    /// An older agent's text has the cause, a semicolon and the remedy.
+    private static Finding parse(Step bad, ProblemCode code) {
+        String[] parts = bad.text().split("; ", 2);
+        return code.of(parts[0], parts.length == 2 ? parts[1] : ProblemCode.SEE_LOG);
     }
 }

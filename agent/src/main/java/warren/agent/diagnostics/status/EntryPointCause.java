@@ -8,7 +8,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SelectedPath;
 import warren.agent.problem.ProblemCode;
-import warren.agent.websocket.EntryDialing;
+import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.control.Finding;
 
@@ -39,25 +39,22 @@ final class EntryPointCause {
                 .anyMatch(it -> it.isLiteral() && here.isNear(it.address()));
     }
 
-    /// @param local this node's own problems
-    static Optional<Finding> find(PeerEvidence peer, List<Finding> local) {
+    static Optional<EntryFailure> find(PeerEvidence peer, List<EntryFailure> failed) {
         if (peer.isConnected() || peer.has(Fact.PROBE_REPLY)) {
             return Optional.empty();
         }
-        List<Finding> failed =
-                local.stream().filter(ProblemCode.WEBSOCKET_UNREACHABLE::matches).toList();
-        Optional<Finding> own =
-                failed.stream().filter(it -> EntryDialing.isAbout(it, peer.name())).findFirst();
+        Optional<EntryFailure> own =
+                failed.stream().filter(it -> it.entryPoint().equals(peer.id())).findFirst();
         return own.isEmpty() && peer.has(Fact.NEEDS_ENTRY_POINT)
                 ? failed.stream().findFirst()
                 : own;
     }
 
     /// A host that connects through an HTTP proxy needs no route to its peers.
-    static boolean isRouteUnneeded(PeerEvidence peer, List<Finding> local) {
+    static boolean isRouteUnneeded(PeerEvidence peer, List<EntryFailure> failed) {
         Finding route = peer.route();
         return route != null
                 && ProblemCode.NO_UNDERLAY_ROUTE.matches(route)
-                && find(peer, local).filter(EntryDialing::involvesProxy).isPresent();
+                && find(peer, failed).filter(EntryFailure::viaProxy).isPresent();
     }
 }

@@ -19,6 +19,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.map.SelectedPath;
 import warren.agent.member.GossipLoop;
 import warren.agent.peer.PathLoop;
+import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 
@@ -92,7 +93,7 @@ public final class HealthAssessor {
             host.start("health", () -> refresh(named));
         }
         known.sort(Comparator.comparing(PeerEvidence::handle));
-        return HealthReport.of(local.results(), connections, known, relayed(connections));
+        return report(connections, known);
     }
 
     private void refresh(List<SilentPeer> named) {
@@ -106,7 +107,13 @@ public final class HealthAssessor {
     private HealthReport assess(Predicate<PeerEvidence> reusable) {
         Connections connections = connections();
         List<PeerEvidence> tested = test(select(connections), reusable);
-        return HealthReport.of(local.results(), connections, tested, relayed(connections));
+        return report(connections, tested);
+    }
+
+    private HealthReport report(Connections connections, List<PeerEvidence> tested) {
+        List<EntryFailure> failures = local.entryFailures().get();
+        return HealthReport.of(
+                local.results(), connections, tested, relayed(connections), failures);
     }
 
     /// Selects the peers to test, and discards the results of all others.
@@ -155,7 +162,8 @@ public final class HealthAssessor {
                 local.results(),
                 new Connections(connections.count(), List.of()),
                 Stream.ofNullable(peer).toList(),
-                relayed(connections));
+                relayed(connections),
+                local.entryFailures().get());
     }
 
     private List<String> relayed(Connections connections) {

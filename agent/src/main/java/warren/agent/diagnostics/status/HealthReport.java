@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
 import warren.control.PeerCount;
@@ -31,12 +32,13 @@ public record HealthReport(
             List<CheckResult> checks,
             Connections connections,
             List<PeerEvidence> tested,
-            List<String> relayed) {
+            List<String> relayed,
+            List<EntryFailure> entryFailures) {
         List<Finding> own = CheckResult.findingsOf(checks);
         PeerCount count = connections.count();
         Map<NodeId, Finding> causes = new LinkedHashMap<>();
         for (PeerEvidence peer : tested) {
-            new PeerCause(peer, own, count.connected() > 0)
+            new PeerCause(peer, own, entryFailures, count.connected() > 0)
                     .find()
                     .ifPresent(cause -> causes.put(peer.id(), cause));
         }

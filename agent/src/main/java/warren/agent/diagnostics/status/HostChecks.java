@@ -5,18 +5,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.feature.Check;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.problem.CheckResult;
+import warren.agent.websocket.EntryFailure;
 import warren.control.Finding;
 
 /// Groups the findings that features report about this host into one result per [Check].
 /// Thread-safe.
-public record HostChecks(Host host, LiveMap map, Registry registry) {
+public record HostChecks(
+        Host host, LiveMap map, Registry registry, Supplier<List<EntryFailure>> entryFailures) {
+    /// Claims no more than the counters show: they do not cover the ports for joins and relays.
+    public static final String NO_DROPS =
+            "no recent drops of tunnel or container traffic were counted";
 
     public List<CheckResult> results() {
         return Stream.of(Check.values()).map(this::result).toList();
@@ -34,7 +39,7 @@ public record HostChecks(Host host, LiveMap map, Registry registry) {
                     case ENDPOINT ->
                             "this host advertises " + map.get().own().content().endpoints();
                     case ROUTES -> "no other route takes overlay traffic";
-                    case FIREWALL -> Steps.NO_DROPS;
+                    case FIREWALL -> NO_DROPS;
                     case CONNTRACK -> conntrack(found);
                     case CLOCK -> "has not gone back";
                     case PATHS -> "no problems with relaying or trusted LANs";

@@ -7,12 +7,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.problem.ProblemCode;
+import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
-import warren.control.PathSide;
 import warren.tunnel.relay.RelayOptions;
 
 /// Decides why a peer does not answer. Local causes come first, then what the peer reports, and
@@ -20,7 +21,11 @@ import warren.tunnel.relay.RelayOptions;
 ///
 /// @param local this node's own problems
 /// @param othersConnected whether any other peer answers
-record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected) {
+record PeerCause(
+        PeerEvidence peer,
+        List<Finding> local,
+        List<EntryFailure> entryFailures,
+        boolean othersConnected) {
     /// A running peer sends gossip or a handshake at least this often.
     private static final long RECENT_SECONDS = 6;
 
@@ -52,7 +57,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
-                .or(() -> EntryPointCause.find(peer, local))
+                .or(() -> EntryPointCause.find(peer, entryFailures).map(EntryFailure::finding))
                 .or(this::fromTests);
     }
 
@@ -124,7 +129,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     private Optional<Finding> route() {
-        return peer.isConnected() || EntryPointCause.isRouteUnneeded(peer, local)
+        return peer.isConnected() || EntryPointCause.isRouteUnneeded(peer, entryFailures)
                 ? Optional.empty()
                 : Optional.ofNullable(peer.route()).map(this::preferLocal);
     }
@@ -162,7 +167,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
                             "run `warren status` in 15 s, when the path has been checked; if the cause is still unknown, ");
         }
         String port = "UDP " + peer.port();
-        PathSide remote = peer.remote();
+        PathEnd remote = peer.remote();
         if (peer.has(Fact.STILL_SENDING)
                 && peer.has(Fact.PROBE_LOST)
                 && !peer.has(Fact.JOIN_PORT_REFUSED)) {
@@ -202,7 +207,7 @@ record PeerCause(PeerEvidence peer, List<Finding> local, boolean othersConnected
     }
 
     /// The peer answers through another member, and neither host has a local cause.
-    private Finding pathBlocked(PathSide remote, String port) {
+    private Finding pathBlocked(PathEnd remote, String port) {
         String cause = silence() + ", though others reach it";
         String relay = "UDP " + RelayOptions.PORT + " on a node that both reach";
         if (peer.has(Fact.BOTH_BEHIND_NAT)) {

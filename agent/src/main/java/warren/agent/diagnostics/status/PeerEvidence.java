@@ -5,11 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
-import warren.control.PathSide;
 
 /// The result of testing the path to a peer.
 ///
@@ -34,7 +33,7 @@ public record PeerEvidence(
         List<String> unresolved,
         List<String> silentRelays,
         @Nullable NodeRecord successor,
-        @Nullable PathSide remote) {
+        @Nullable PathEnd remote) {
     /// What a test can establish.
     public enum Fact {
         /// Its kernel answers a ping through the tunnel.
@@ -102,6 +101,6 @@ public record PeerEvidence(
     public List<Finding> remoteFindings() {
         return remote == null
                 ? List.of()
-                : Steps.findings(remote).stream().map(each -> each.on(name())).toList();
+                : remote.findings().stream().map(each -> each.on(name())).toList();
     }
 }

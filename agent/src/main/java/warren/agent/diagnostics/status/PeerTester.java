@@ -20,6 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.PathEnd;
+import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -86,9 +88,9 @@ public record PeerTester(
         List<AsyncResult<?>> running = new ArrayList<>();
         running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
         AsyncResult.await(host, running, QUICK);
-        AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target));
+        AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target));
         running.add(direct);
-        AsyncResult<PathSide> forwarded = new AsyncResult<>();
+        AsyncResult<PathEnd> forwarded = new AsyncResult<>();
         SharedAddresses shared = new SharedAddresses(map.get().view(), peer);
         Set<String> unresolved = new ConcurrentSkipListSet<>();
         Supplier<@Nullable Boolean> probe = () -> null;
@@ -149,7 +151,7 @@ public record PeerTester(
                         Set.of(Fact.PROBE_REPLY, Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED))) {
             route = detour;
         }
-        PathSide side = direct.value();
+        PathEnd side = direct.value();
         if (side != null) {
             facts.add(Fact.AGENT_REPLY);
         }
@@ -190,11 +192,11 @@ public record PeerTester(
         return client.async(() -> test.getAsBoolean() && facts.add(fact));
     }
 
-    private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target) {
+    private @Nullable PathEnd askSide(Member peer, @Nullable IpAddress target) {
         return parse(client.request(peer, sideRequest(target), REQUEST_TIMEOUT));
     }
 
-    private @Nullable PathSide askThroughOthers(Member peer) {
+    private @Nullable PathEnd askThroughOthers(Member peer) {
         List<Member> others =
                 client.connected().stream()
                         .filter(each -> !each.id().equals(peer.id()))
@@ -213,9 +215,9 @@ public record PeerTester(
                 target == null ? null : target.toString());
     }
 
-    private static @Nullable PathSide parse(byte @Nullable [] response) {
+    private static @Nullable PathEnd parse(byte @Nullable [] response) {
         try {
-            return response == null ? null : Message.read(PathSide.class, response);
+            return response == null ? null : Steps.decode(Message.read(PathSide.class, response));
         } catch (MalformedJsonException _) {
             return null;
         }

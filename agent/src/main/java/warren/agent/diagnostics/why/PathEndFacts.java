@@ -8,17 +8,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.device.gateway.DeviceChecks;
 import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteLookup;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
-import warren.control.Step;
 
 /// What one node finds at its own end of a path. Pure.
 ///
 /// @param local the findings of the node's local checks
 /// @param nat describes the NAT between the node and others; null if there is none
 record PathEndFacts(
-        String node,
         List<Finding> local,
         @Nullable String nat,
         List<RouteLookup> routes,
@@ -65,7 +65,7 @@ record PathEndFacts(
 
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
     /// and wrong routes silence containers, so only the first of these is reported.
-    List<Finding> findings() {
+    private List<Finding> findings() {
         List<Finding> found =
                 new ArrayList<>(
                         local.stream()
@@ -90,8 +90,7 @@ record PathEndFacts(
 
     private static boolean affectsPaths(Finding finding) {
         if (ProblemCode.CONTAINER_DOWN.matches(finding)) {
-            return false; // it may be about any container, and those on the path are in
-            // `containers`
+            return false; // `containers` has the state of the containers on this path
         }
         ProblemCode.Impact impact = ProblemCode.impact(finding);
         return impact == ProblemCode.Impact.TUNNEL || impact == ProblemCode.Impact.CONTAINERS;
@@ -110,34 +109,32 @@ record PathEndFacts(
                 || ProblemCode.VXLAN_BLOCKED.matches(finding);
     }
 
-    List<Step> steps() {
-        List<Step> steps = new ArrayList<>();
-        findings().forEach(each -> steps.add(Steps.of(node, each)));
-        if (steps.isEmpty() && local.stream().noneMatch(PathEndFacts::isDrop)) {
-            steps.add(Step.good(node, "firewall", Steps.NO_DROPS));
+    List<CheckResult> checks() {
+        List<CheckResult> checks = new ArrayList<>();
+        findings().forEach(each -> checks.add(Steps.onPath(each)));
+        if (checks.isEmpty() && local.stream().noneMatch(PathEndFacts::isDrop)) {
+            checks.add(CheckResult.passed("firewall", HostChecks.NO_DROPS));
         }
         for (RouteLookup each : routes) {
             if (each.finding() == null) {
-                steps.add(
-                        Step.good(
-                                node,
-                                "route",
-                                each.address() + " is reached by " + each.expected()));
+                checks.add(
+                        CheckResult.passed(
+                                "route", each.address() + " is reached by " + each.expected()));
             }
         }
         if (nat != null) {
-            steps.add(Step.good(node, "NAT", nat));
+            checks.add(CheckResult.passed("NAT", nat));
         }
         for (ContainerState each : containers) {
             if (each.answers) {
-                steps.add(Step.good(node, "container", each.title() + " answers its own node"));
+                checks.add(CheckResult.passed("container", each.title() + " answers its own node"));
             }
         }
         for (DeviceChecks.State each : devices) {
             if (each.finding() == null) { // other nodes look for a step about a container
-                steps.add(Step.good(node, "container", each.connected()));
+                checks.add(CheckResult.passed("container", each.connected()));
             }
         }
-        return steps;
+        return checks;
     }
 }

@@ -13,6 +13,7 @@ import warren.agent.container.Container;
 import warren.agent.container.LinkFault;
 import warren.agent.device.Device;
 import warren.agent.device.gateway.DeviceChecks;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.host.Host;
@@ -30,7 +31,6 @@ import warren.agent.problem.CheckResult;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.control.Finding;
-import warren.control.PathSide;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
 
@@ -43,11 +43,11 @@ public record PathEndInspector(
 
     /// @param peer the node at the other end; null if both ends are on this node
     /// @param target the container or device at the far end of the path; null for a node
-    public PathSide check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
+    public PathEnd check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
         return check(peer, null, target, CheckResult.findingsOf(health.results()));
     }
 
-    PathSide check(
+    PathEnd check(
             @Nullable Member peer,
             @Nullable IpAddress source,
             @Nullable IpAddress target,
@@ -89,20 +89,18 @@ public record PathEndInspector(
             }
         }
         String name = map.get().own().name();
-        PathEndFacts checks =
+        var facts =
                 new PathEndFacts(
-                        name,
                         local,
                         peer == null ? null : nat(map.get().paths()),
                         routes,
                         seen,
                         connected);
-        return new PathSide(
+        return new PathEnd(
                 name,
                 host.instant().toEpochMilli(),
                 peer == null ? null : secondsSinceReceived(peer),
-                checks.steps(),
-                checks.findings());
+                facts.checks());
     }
 
     /// The NAT between this node and others; null if there is none.

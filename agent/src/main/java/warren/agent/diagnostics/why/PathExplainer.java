@@ -16,6 +16,7 @@ import warren.agent.container.Container;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HealthReport;
@@ -38,7 +39,6 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
 import warren.control.Finding;
-import warren.control.PathSide;
 import warren.control.RefusedException;
 import warren.control.Step;
 import warren.net.Endpoint;
@@ -138,7 +138,7 @@ public record PathExplainer(
         return new Explanation(
                 false,
                 finding.line(),
-                List.of(Steps.of(own().name(), about, finding)),
+                Steps.of(own().name(), List.of(CheckResult.failed(about, finding))),
                 List.of(finding));
     }
 
@@ -158,11 +158,11 @@ public record PathExplainer(
         }
         HealthReport assessment = health.assessWith(null);
         List<Finding> local = assessment.findings();
-        PathSide side = inspector.check(null, source, target, onLocalPath(local, source, target));
-        List<Step> steps = new ArrayList<>(side.steps());
+        PathEnd side = inspector.check(null, source, target, onLocalPath(local, source, target));
+        List<CheckResult> steps = new ArrayList<>(side.checks());
         if (!assessment.tolerated().isEmpty()) {
             // Drops at the tunnel's port are not on this path, but they contradict the step.
-            steps.removeIf(step -> step.text().equals(Steps.NO_DROPS));
+            steps.removeIf(step -> step.about().equals("firewall") && !step.isBad());
         }
         if (source == null && target != null && side.findings().isEmpty() && ignoresNode(target)) {
             return bad("network", closedToNodes(target));
@@ -172,7 +172,7 @@ public record PathExplainer(
         return new Explanation(
                 good,
                 good ? fine : side.findings().getFirst().on(here).line(),
-                steps,
+                Steps.of(here, steps),
                 Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
     }
 
@@ -226,7 +226,7 @@ public record PathExplainer(
         HealthReport assessment = health.assessWith(evidence);
         List<Finding> local = new ArrayList<>(CheckResult.findingsOf(assessment.local()));
         local.addAll(assessment.tolerated());
-        PathSide side = inspector.check(peer, source, target, local);
+        PathEnd side = inspector.check(peer, source, target, local);
         PeerSummary summary = report.peer(peer);
         PathVerdict.Path path =
                 new PathVerdict.Path(
@@ -252,7 +252,7 @@ public record PathExplainer(
         if (fromNode && !network(target).isCommon()) {
             return Step.State.BAD;
         }
-        Step rule =
+        CheckResult rule =
                 rules.check(
                         new Target(null, fromNode ? null : source),
                         new Target(peer, target),
@@ -261,7 +261,7 @@ public record PathExplainer(
     }
 
     /// No test starts on a device, so a path from it works only if its gateway finds no problem.
-    private static Explanation requireConnected(Explanation fromGateway, PathSide gateway) {
+    private static Explanation requireConnected(Explanation fromGateway, PathEnd gateway) {
         return gateway.findings().isEmpty()
                 ? fromGateway
                 : new Explanation(
@@ -272,10 +272,8 @@ public record PathExplainer(
     }
 
     /// Whether the other side has the container, and finds no fault.
-    private static boolean isFound(@Nullable PathSide other) {
-        return other != null
-                && other.steps().stream().noneMatch(Step::isBad)
-                && other.steps().stream().anyMatch(it -> it.about().equals("container"));
+    private static boolean isFound(@Nullable PathEnd other) {
+        return other != null && other.findings().isEmpty() && other.hasTarget();
     }
 
     /// Only packets from the source container itself pass this host's forwarding rules.
@@ -301,34 +299,32 @@ public record PathExplainer(
         return Boolean.TRUE.equals(task.value());
     }
 
-    private List<Step> details(Member peer, PeerSummary summary) {
-        String here = own().name();
+    private List<CheckResult> details(Member peer, PeerSummary summary) {
         String there = peer.record().name();
         Long age = summary.handshakeSeconds(host.instant());
         return List.of(
-                new Step(
-                        here,
+                new CheckResult(
                         "member",
-                        peer.state() == MemberState.ALIVE ? Step.State.GOOD : Step.State.UNKNOWN,
-                        "gossip lists " + there + " as " + summary.state()),
-                answering(here, peer),
+                        "gossip lists " + there + " as " + summary.state(),
+                        peer.state() == MemberState.ALIVE,
+                        List.of()),
+                answering(peer),
                 age == null
-                        ? Step.unknown(here, "handshake", "no session with " + there)
-                        : Step.good(
-                                here,
+                        ? CheckResult.inconclusive("handshake", "no session with " + there)
+                        : CheckResult.passed(
                                 "handshake",
                                 "the last handshake with " + there + " was " + age + " s ago"));
     }
 
     /// The step that lists which of the peer's endpoints replied to probes.
-    private Step answering(String here, Member peer) {
+    private CheckResult answering(Member peer) {
         PathSnapshot.Path path = map.get().paths().paths().get(peer.id());
         Set<Endpoint> answering = path == null ? Set.of() : path.answering();
         String from = answering.stream().map(Endpoint::toString).collect(Collectors.joining(", "));
         List<HostPort> known = peer.record().content().endpoints();
         return answering.isEmpty()
-                ? Step.unknown(
-                        here, "endpoints", known.isEmpty() ? "none" : "no reply from " + known)
-                : Step.good(here, "endpoints", "answers came from " + from);
+                ? CheckResult.inconclusive(
+                        "endpoints", known.isEmpty() ? "none" : "no reply from " + known)
+                : CheckResult.passed("endpoints", "answers came from " + from);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PeerEvidence;
@@ -18,8 +19,6 @@ import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
-import warren.control.PathSide;
-import warren.control.Step;
 import warren.net.IpAddress;
 
 /// Explains the path to a peer, or to a container there. [HealthReport] says why the peer does not
@@ -28,7 +27,7 @@ import warren.net.IpAddress;
 /// @param own this node's end
 /// @param target the container's address; null if the node itself is meant
 public record PathVerdict(
-        PathSide own, PeerEvidence peer, HealthReport health, @Nullable String target, Path path) {
+        PathEnd own, PeerEvidence peer, HealthReport health, @Nullable String target, Path path) {
     /// Clocks that are set by NTP, or carefully by hand, differ by less.
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
@@ -45,12 +44,12 @@ public record PathVerdict(
             boolean large,
             boolean container,
             boolean pinged,
-            List<Step> details) {}
+            List<CheckResult> details) {}
 
     Explanation explain() {
         Finding silence = health.causes().get(peer.id());
         Finding cause = cause(silence);
-        PathSide remote = peer.remote();
+        PathEnd remote = peer.remote();
         Finding skew =
                 remote == null ? null : skew(peer.name(), remote.clockMillis() - own.clockMillis());
         List<Finding> onPath =
@@ -60,10 +59,10 @@ public record PathVerdict(
                         .distinct()
                         .toList();
 
-        List<Step> steps = new ArrayList<>(steps(own, peer.name()));
+        List<CheckResult> steps = new ArrayList<>(steps(own, peer.name()));
         if (remote != null) {
             steps.addAll(steps(remote, own.node()));
-            steps.addAll(Steps.of(own.node(), CheckResult.of("clock", "the clocks agree", skew)));
+            steps.add(CheckResult.of("clock", "the clocks agree", skew));
         }
         steps.addAll(path.details);
         String passed = peer.name() + " answers through the tunnel, " + path.text;
@@ -75,7 +74,7 @@ public record PathVerdict(
         return new Explanation(
                 cause == null,
                 verdict(cause, onPath),
-                steps,
+                Steps.of(own.node(), steps),
                 Stream.concat(onPath.stream(), health.findings().stream()).distinct().toList());
     }
 
@@ -166,9 +165,9 @@ public record PathVerdict(
     /// only if they explain a silent peer.
     ///
     /// @param other the name of the node at the other end
-    private List<Step> steps(PathSide side, String other) {
+    private List<CheckResult> steps(PathEnd side, String other) {
         Finding silence = health.causes().get(peer.id());
-        List<Step> steps = new ArrayList<>(side.steps());
+        List<CheckResult> steps = new ArrayList<>(side.checks());
         if (silence != null && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(silence)) {
             return steps;
         }
@@ -180,8 +179,9 @@ public record PathVerdict(
                                 : TunnelDrops.harmless(drops);
                 steps.replaceAll(
                         step ->
-                                step.text().equals(drops.line())
-                                        ? Step.unknown(step.node(), step.about(), text)
+                                step.findings().contains(drops)
+                                        ? CheckResult.inconclusive(step.about(), text)
+                                                .on(side.node())
                                         : step);
             }
         }
@@ -190,13 +190,13 @@ public record PathVerdict(
 
     /// Neither end reports a problem.
     private Finding containerSilent(String address) {
-        PathSide remote = peer.remote();
+        PathEnd remote = peer.remote();
         if (remote == null) {
             return ProblemCode.CONTAINER_UNREACHABLE.of(
                     address + " does not answer, and the cause is unknown",
                     "run `warren why " + address + "` on " + peer.name());
         }
-        if (remote.steps().stream().noneMatch(step -> step.about().equals("container"))) {
+        if (!remote.hasTarget()) {
             return missing(peer.name(), address);
         }
         return path.selected instanceof SelectedPath.Vxlan
@@ -212,9 +212,9 @@ public record PathVerdict(
                         "check `nft list ruleset` and `ip route` in the container");
     }
 
-    private List<Step> throughTunnel() {
+    private List<CheckResult> throughTunnel() {
         boolean agent = peer.has(Fact.AGENT_REPLY);
-        List<Step> steps = new ArrayList<>();
+        List<CheckResult> steps = new ArrayList<>();
         steps.add(answers("agent", "the agent of " + peer.name(), agent));
         if (agent) {
             String packets = "packets of " + path.mtu + " bytes";
@@ -224,20 +224,18 @@ public record PathVerdict(
             steps.add(
                     path.pinged
                             ? answers("container", target, path.container)
-                            : Step.unknown(
-                                    own.node(),
-                                    "container",
-                                    target + " need not answer a ping from here"));
+                            : CheckResult.inconclusive(
+                                    "container", target + " need not answer a ping from here"));
         }
         return steps;
     }
 
-    private Step answers(String about, String subject, boolean passed) {
+    private CheckResult answers(String about, String subject, boolean passed) {
         return result(about, passed, subject + " answers", subject + " does not answer");
     }
 
-    private Step result(String about, boolean passed, String good, String bad) {
-        return passed ? Step.good(own.node(), about, good) : Step.bad(own.node(), about, bad);
+    private CheckResult result(String about, boolean passed, String good, String bad) {
+        return passed ? CheckResult.passed(about, good) : CheckResult.symptom(about, bad);
     }
 
     /// Never the cause of an outage: WireGuard only compares a peer's timestamps with each other.

@@ -8,26 +8,28 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
+import warren.agent.access.Client;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.why.TargetResolver.Target;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.names.ClientNames;
 import warren.agent.names.Names;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Capability;
-import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.Explanation;
+import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.Message;
-import warren.control.Step;
+import warren.control.api.StepDetail;
 import warren.control.text.RuleText;
 import warren.net.IpAddress;
 
@@ -41,7 +43,7 @@ public record RuleChecks(
 
     /// Null if no rule matters: the target is a node or on another network, or no port was given
     /// and it has no rule.
-    public @Nullable Step check(Target from, Target to, Ports ports) throws IOException {
+    public @Nullable CheckResult check(Target from, Target to, Ports ports) throws IOException {
         NetworkMap now = map.get();
         IpAddress target = to.address() == null ? null : now.ipv4(to.address());
         IpAddress source = from.address() == null ? null : now.ipv4(from.address());
@@ -60,7 +62,8 @@ public record RuleChecks(
         }
         String name = node.record().name();
         if (!node.record().supports(Capability.ACCESS_RULES)) {
-            return Step.good(name, ABOUT, "the version of " + name + " enforces no access rules");
+            return CheckResult.passed(ABOUT, "the version of " + name + " enforces no access rules")
+                    .on(name);
         }
         byte[] response =
                 client.request(
@@ -68,12 +71,13 @@ public record RuleChecks(
                         MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination),
                         DiagnosticClient.REQUEST_TIMEOUT);
         return response == null
-                ? Step.unknown(name, ABOUT, "cannot ask " + name + " about the access rule")
-                : Message.read(Step.class, response);
+                ? CheckResult.inconclusive(ABOUT, "cannot ask " + name + " about the access rule")
+                        .on(name)
+                : Steps.decode(Message.read(StepDetail.class, response), ProblemCode.ACCESS_DENIED);
     }
 
     /// See [MemberQuestion.Ask#ACCESS].
-    public Step handle(String sender, String destination) throws IOException {
+    public CheckResult handle(String sender, String destination) throws IOException {
         String[] parts = destination.split(" ", 2);
         String ports = parts[parts.length - 1];
         try {
@@ -86,20 +90,20 @@ public record RuleChecks(
         }
     }
 
-    private Step decide(String sender, IpAddress target, Ports ports) {
+    private CheckResult decide(String sender, IpAddress target, Ports ports) {
         NetworkMap now = map.get();
         String here = now.own().name();
         Container container = now.container(target);
         AccessRule rule = container == null ? null : container.rule();
         if (container == null || rule == null) {
-            return Step.good(here, ABOUT, target + " has no access rule");
+            return CheckResult.passed(ABOUT, target + " has no access rule");
         }
         String quoted = "the access rule of %s, \"%s\",".formatted(container.title(), rule);
         IpAddress source = sender.contains(".") ? IpAddress.parse(sender) : null;
         if (sender.equals(now.own().id().toString())
                 || target.equals(source)
                 || (source != null && source.equals(now.local().addresses().host()))) {
-            return Step.good(here, ABOUT, quoted + " does not apply to itself or its own node");
+            return CheckResult.passed(ABOUT, quoted + " does not apply to itself or its own node");
         }
         String who =
                 source == null
@@ -113,8 +117,7 @@ public record RuleChecks(
                         .map(String::valueOf)
                         .toList();
         if (!entries.isEmpty()) {
-            return Step.good(
-                    here,
+            return CheckResult.passed(
                     ABOUT,
                     "%s admits %s by \"%s\""
                             .formatted(quoted, connection, String.join(", ", entries)));
@@ -124,20 +127,24 @@ public record RuleChecks(
                         && rule.entries().stream()
                                 .filter(it -> it.ports().overlaps(ports))
                                 .anyMatch(it -> clients(it, container).contains(source));
-        String advice =
+        String reason =
                 listed
-                        ? ", because its node has not confirmed its address; see `warren status` on "
-                                + here
-                        : "%s; to admit it, recreate %s on %s with another rule"
-                                .formatted(unmatched(rule, container), container.title(), here);
-        return Step.bad(here, ABOUT, quoted + " refuses " + connection + advice);
+                        ? ", because its node has not confirmed its address"
+                        : unmatched(rule, container);
+        String remedy =
+                listed
+                        ? "see `warren status` on " + here
+                        : "to admit it, recreate %s on %s with another rule"
+                                .formatted(container.title(), here);
+        return CheckResult.failed(
+                ABOUT,
+                ProblemCode.ACCESS_DENIED.of(quoted + " refuses " + connection + reason, remedy));
     }
 
     /// The addresses that an entry names, according to gossip.
     private List<IpAddress> clients(AccessRule.Entry entry, Container target) {
-        ContainerNetwork network = map.get().cluster().network().around(target.address());
-        return ClientNames.of(entry, target).stream()
-                .flatMap(it -> names.clients(it, network).stream())
+        return Client.of(entry, target, map.get().cluster().network()).stream()
+                .flatMap(it -> names.clients(it.key(), it.network()).stream())
                 .toList();
     }
 
@@ -159,20 +166,22 @@ public record RuleChecks(
     }
 
     /// The whole result for a connection that a rule refuses.
-    public static Explanation refusal(Step rule) {
+    public Explanation refusal(CheckResult rule) {
+        String node = Objects.requireNonNullElse(rule.node(), map.get().own().name());
+        Finding denied = rule.findings().getFirst().on(node);
         return new Explanation(
-                false,
-                rule.text(),
-                List.of(rule),
-                List.of(ProblemCode.ACCESS_DENIED.parse(rule.text()).on(rule.node())));
+                false, rule.summary(), Steps.of(node, List.of(rule)), List.of(denied));
     }
 
     /// Adds a rule that does not refuse the connection to the explanation of its path.
-    public static Explanation append(Explanation path, Step rule) {
+    public Explanation append(Explanation path, CheckResult rule) {
         return new Explanation(
                 path.good(),
-                path.good() ? path.verdict() + "; " + rule.text() : path.verdict(),
-                Stream.concat(path.steps().stream(), Stream.of(rule)).toList(),
+                path.good() ? path.verdict() + "; " + rule.summary() : path.verdict(),
+                Stream.concat(
+                                path.steps().stream(),
+                                Steps.of(map.get().own().name(), List.of(rule)).stream())
+                        .toList(),
                 path.findings());
     }
 }

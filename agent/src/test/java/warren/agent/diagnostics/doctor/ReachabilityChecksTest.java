@@ -25,8 +25,10 @@ final class ReachabilityChecksTest {
     })
     void aFailureAtTheJoinPortCountsOnlyWithoutAnotherExplanation(
             Step.State other, boolean restricted, Step.State expected) {
-        List<Step> attempts =
-                List.of(Step.bad("d", "TCP", "open that port"), new Step("b", "TCP", other, ""));
+        List<CheckResult> attempts =
+                List.of(
+                        CheckResult.symptom("TCP", "open that port").on("d"),
+                        new CheckResult("TCP", other, "", List.of(), "b"));
         assertEquals(
                 expected, JoinPortCheck.interpret("a", attempts, restricted).getFirst().state());
     }
@@ -44,7 +46,7 @@ final class ReachabilityChecksTest {
         CheckResult result =
                 EntryPointCheck.failed(
                         WebSocketUrl.parse("wss://a.example"), new DialException(kind, "failed"));
-        Step step = Steps.of("a", result).getFirst();
+        Step step = Steps.of("a", List.of(result)).getFirst();
         assertEquals(expected, step.state());
         assertTrue(step.text().contains(remedy), step.text());
     }

@@ -16,13 +16,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.diagnostics.remote.Steps;
 import warren.agent.peer.Contact;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
+import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.PathSide;
@@ -81,7 +84,7 @@ class HealthReportTest {
                 unresolved,
                 words(facts).anyMatch(RELAY_SILENT::equals) ? List.of("hub") : List.of(),
                 successor,
-                remote);
+                remote == null ? null : Steps.decode(remote));
     }
 
     private static List<Finding> assess(String local, int connected, List<PeerEvidence> silent) {
@@ -93,7 +96,11 @@ class HealthReportTest {
                         List.of(new CheckResult("x", "fine", findings(local))),
                         connections,
                         silent.stream().limit(4).toList(),
-                        List.of())
+                        List.of(),
+                        findings(local).stream()
+                                .filter(ProblemCode.WEBSOCKET_UNREACHABLE::matches)
+                                .map(it -> new EntryFailure(new NodeId(0, 9), false, it))
+                                .toList())
                 .findings();
     }
 
@@ -188,8 +195,10 @@ class HealthReportTest {
                 List.of(
                         ProblemCode.FIREWALL_FORCES_RELAY.of(
                                 "cause, and traffic with c needs a relay", "remedy")),
-                HealthReport.of(checks, all, List.of(), List.of("c")).findings());
-        assertEquals(List.of(), HealthReport.of(checks, all, List.of(), List.of()).findings());
+                HealthReport.of(checks, all, List.of(), List.of("c"), List.of()).findings());
+        assertEquals(
+                List.of(),
+                HealthReport.of(checks, all, List.of(), List.of(), List.of()).findings());
     }
 
     @Test

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HealthReport;
+import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.diagnostics.status.SilentPeer;
@@ -28,7 +30,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Explanation;
 import warren.control.Finding;
-import warren.control.PathSide;
 import warren.control.PeerCount;
 import warren.control.Step;
 import warren.net.Endpoint;
@@ -38,11 +39,10 @@ import warren.net.IpAddress;
 class PathVerdictTest {
     private static final String TARGET = "10.100.0.3";
 
-    private static PathSide side(
+    private static PathEnd side(
             String name, long clock, ProblemCode problem, String link, String container) {
         PathEndFacts checks =
                 new PathEndFacts(
-                        name,
                         Stream.ofNullable(problem).map(code -> code.of("cause", "remedy")).toList(),
                         null,
                         List.of(new RouteLookup(TARGET, link, "wg0")),
@@ -58,7 +58,7 @@ class PathVerdictTest {
                                                         null))
                                 .toList(),
                         List.of());
-        return new PathSide(name, clock, 1L, checks.steps(), checks.findings());
+        return Steps.decode(Steps.encode(new PathEnd(name, clock, 1L, checks.checks())));
     }
 
     private static SelectedPath selected(String kind) {
@@ -71,7 +71,7 @@ class PathVerdictTest {
     }
 
     private static Explanation explain(
-            PathSide own, PathSide remote, String kind, boolean large, boolean answers) {
+            PathEnd own, PathEnd remote, String kind, boolean large, boolean answers) {
         NodeRecord record = TestNodes.node("b", 2).own();
         Member b =
                 new Member(
@@ -163,7 +163,8 @@ class PathVerdictTest {
     @ParameterizedTest
     @EnumSource(names = {"FIREWALL_DROPS_DNS", "FIREWALL_DROPS_TUNNEL", "VXLAN_BLOCKED"})
     void aDroppingFirewallIsNotReportedHealthy(ProblemCode drops) {
-        assertFalse(side("a", 0, drops, "wg0", null).steps().toString().contains(Steps.NO_DROPS));
+        assertFalse(
+                side("a", 0, drops, "wg0", null).checks().toString().contains(HostChecks.NO_DROPS));
     }
 
     @ParameterizedTest
