@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The userspace WireGuard device: packet loops, the UAPI socket and the client of that socket.
+@SuppressWarnings("module") // warren.agent and warren.websocket are compiled later
 module warren.tunnel {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
@@ -13,4 +14,7 @@ module warren.tunnel {
     exports warren.tunnel;
     exports warren.tunnel.relay;
     exports warren.tunnel.uapi;
+    exports warren.tunnel.files to
+            warren.agent,
+            warren.websocket;
 }

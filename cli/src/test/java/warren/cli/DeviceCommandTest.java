@@ -133,12 +133,7 @@ final class DeviceCommandTest {
 
     private String run(int exit, String line) {
         out.reset();
-        Console console =
-                new Console(
-                        InputStream.nullInputStream(),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        socket);
+        Console console = FakeAgent.console(socket, out, err);
         assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
         return out.toString(UTF_8);
     }

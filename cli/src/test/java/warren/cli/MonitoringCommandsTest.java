@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,12 +74,7 @@ final class MonitoringCommandsTest {
 
     @Test
     void watchSurvivesErrorsAndStopsOnClosedOutput() {
-        Console console =
-                new Console(
-                        InputStream.nullInputStream(),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        socket);
+        Console console = FakeAgent.console(socket, out, err);
         AtomicInteger frames = new AtomicInteger();
         Watch.run(
                 console,

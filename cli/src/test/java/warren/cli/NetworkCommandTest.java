@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,11 +54,7 @@ final class NetworkCommandTest {
 
     private int network(String line) {
         return Commands.run(
-                new Console(
-                        InputStream.nullInputStream(),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        directory.resolve("agent.sock")),
+                FakeAgent.console(directory.resolve("agent.sock"), out, err),
                 ("network " + line).split(" "));
     }
 }

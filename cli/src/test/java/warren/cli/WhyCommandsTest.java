@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -35,12 +33,7 @@ class WhyCommandsTest {
 
     private int run(String... arguments) {
 
-        Console console =
-                new Console(
-                        InputStream.nullInputStream(),
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8),
-                        directory.resolve("agent.sock"));
+        Console console = FakeAgent.console(directory.resolve("agent.sock"), out, err);
         return Commands.run(console, arguments);
     }
 

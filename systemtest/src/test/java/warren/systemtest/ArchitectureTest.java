@@ -36,9 +36,10 @@ final class ArchitectureTest {
     /// the packages.
     private static final String PACKAGES =
             """
-            tunnel may use device uapi cipher relay
+            tunnel may use device uapi cipher relay files
             tunnel.device may use packet uapi
-            tunnel.relay may use uapi
+            tunnel.relay may use uapi files
+            tunnel.files may use
             tunnel.packet may use
             tunnel.uapi may use
             tunnel.cipher may use
@@ -70,13 +71,13 @@ final class ArchitectureTest {
             agent.port may use problem kernel config dns host
             agent.map may use problem kernel container device member
             agent.feature may use api kernel store config metrics firewall host member map
-            agent.peer may use problem kernel firewall tunnel host map
+            agent.peer may use problem kernel process firewall tunnel host map
             agent.fastpath.steering may use problem kernel config fastpath firewall container host map feature
             agent.invitation may use api problem store host member feature
             agent.names may use problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host map peer
             agent.key may use problem store metrics tunnel host member feature peer
-            agent.websocket may use problem kernel store config host member feature peer
+            agent.websocket may use problem kernel process store config host member feature peer
             agent.access may use problem store metrics firewall container host map feature names
             agent.device.gateway may use problem kernel config metrics firewall container tunnel device host port map feature peer names
             agent.diagnostics.status may use problem kernel firewall container host member map feature peer diagnostics.remote websocket

@@ -3,14 +3,12 @@ package warren.tunnel;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import warren.tunnel.files.ServiceFiles;
 
 /// The life cycle of a process that the agent starts, and that holds a lock while it runs. Started
 /// as a [DetachedProcess] it leaves the session and reports. `LOG_LEVEL` is as for
@@ -61,11 +59,6 @@ public final class ServiceProcess {
 
     /// Whether another process holds a lock on the file.
     public static boolean isLocked(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            return false;
-        }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            return channel.tryLock() == null;
-        }
+        return ServiceFiles.isLocked(file);
     }
 }

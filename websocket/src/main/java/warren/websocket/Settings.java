@@ -6,8 +6,6 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.tunnel.files.ServiceFiles;
 
-/// What the agent tells the process, in a file that only root can read. Replacing the file changes
-/// the settings, and removing it stops the process. Its text form omits the secrets.
+/// The configuration that the agent passes to the WebSocket process, in a file that only root
+/// can read. Replacing the file changes the settings, and removing it stops the process.
+/// `toString` omits the secrets.
 ///
 /// @param server null unless this node is an entry point
 /// @param entries the entry points to connect to, each under its [Loopback] number and with URLs to
 ///     try in turn
-/// @param secret the source of this node's tokens
+/// @param secret from which this node derives its token for each entry point
 public record Settings(
         int tunnelPort,
         int relayPort,
@@ -40,7 +40,8 @@ public record Settings(
 
     private static final String ENTRY = "entry.";
 
-    /// @param allowsPlain whether it also accepts connections without TLS, from a reverse proxy
+    /// @param allowsPlain whether the listener also accepts connections without TLS, from a reverse
+    ///     proxy
     /// @param pem see [ServerCertificate#parse]
     public record Server(Endpoint address, int joinPort, boolean allowsPlain, String pem) {
         @Override
@@ -53,7 +54,8 @@ public record Settings(
         entries = Map.copyOf(entries);
     }
 
-    /// @throws java.nio.file.NoSuchFileException if the process is not wanted
+    /// @throws java.nio.file.NoSuchFileException if the file is missing, which tells the process to
+    ///     stop
     public static Settings load(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         Properties all = new Properties();
@@ -150,16 +152,7 @@ public record Settings(
                                         .collect(Collectors.joining(" "))));
         StringWriter text = new StringWriter();
         all.store(text, null);
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path next = Files.createTempFile(directory, FILE, null); // with mode 0600
-        try {
-            Files.writeString(next, text.toString());
-            Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        ServiceFiles.replace(directory, FILE, text.toString());
     }
 
     @Override

@@ -4,7 +4,6 @@ package warren.agent.docker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +37,8 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
 
     /// The addresses to try, best first.
     ///
-    /// @param name the container's name; empty if Docker sent none
     /// @param leases oldest first, which is also the likeliest order of concurrent restarts
-    List<IpAddress> match(String name, List<Lease> leases) throws IOException {
-        Map<String, State> owners = owners(name, leases);
+    private static List<IpAddress> guess(Map<String, State> owners, List<Lease> leases) {
         // A starting daemon answers nothing, and restarts the containers that stopped last.
         List<Lease> ordered = owners.get(NO_CONTAINER) == State.LOCKED ? leases.reversed() : leases;
         // A running owner took another's address. Completing the swap keeps a service's address
@@ -57,21 +54,25 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
                 .toList();
     }
 
-    /// Like [#match], but offers a granted address only if the request is certainly from its
-    /// previous container. Another would be quarantined there.
+    /// Like [#guess], but offers a granted address only if the request is certainly from its
+    /// previous container. Another container would be quarantined there.
+    ///
+    /// @param name the container's name; empty if Docker sent none
     List<IpAddress> match(String name, List<Lease> leases, Set<IpAddress> granted)
             throws IOException {
-        List<IpAddress> guessed = match(name, leases);
-        List<IpAddress> possible =
-                Collections.disjoint(guessed, granted) ? List.of() : starting(name, leases);
-        return guessed.stream()
+        Map<String, State> owners = owners(name, leases);
+        List<IpAddress> possible = locked(owners, leases);
+        return guess(owners, leases).stream()
                 .filter(it -> !granted.contains(it) || possible.equals(List.of(it)))
                 .toList();
     }
 
     /// The previous addresses of the containers that the request may be from.
     List<IpAddress> starting(String name, List<Lease> leases) throws IOException {
-        Map<String, State> owners = owners(name, leases);
+        return locked(owners(name, leases), leases);
+    }
+
+    private static List<IpAddress> locked(Map<String, State> owners, List<Lease> leases) {
         return leases.stream()
                 .filter(it -> owners.get(it.owner()) == State.LOCKED)
                 .map(Lease::address)

@@ -42,7 +42,7 @@ import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.ReservedPorts;
 import warren.agent.kernel.TcpConnections;
 import warren.agent.process.ProcessStarter;
-import warren.agent.process.ServiceSupervisor;
+import warren.agent.process.ServiceInstance;
 import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.Tunnel;
 import warren.control.Finding;
@@ -64,7 +64,7 @@ public final class LinuxHost implements Host {
 
     private final Tunnel tunnel;
     private final SecureRandom random = new SecureRandom();
-    private final Map<Path, ServiceSupervisor> services = new ConcurrentHashMap<>();
+    private final Map<Path, ServiceInstance> services = new ConcurrentHashMap<>();
 
     public LinuxHost(Tunnel tunnel) {
         this.tunnel = tunnel;
@@ -221,24 +221,23 @@ public final class LinuxHost implements Host {
 
     @Override
     public boolean relay(Path directory) throws IOException {
-        return ensure(directory, ServiceSupervisor::relay);
+        return ensure(directory, ServiceInstance::relay);
     }
 
     @Override
     public boolean webSocket(Path directory) throws IOException {
-        return ensure(directory, ServiceSupervisor::webSocket);
+        return ensure(directory, ServiceInstance::webSocket);
     }
 
-    private boolean ensure(
-            Path directory, BiFunction<ProcessStarter, Path, ServiceSupervisor> create)
+    private boolean ensure(Path directory, BiFunction<ProcessStarter, Path, ServiceInstance> create)
             throws IOException {
-        ServiceSupervisor supervisor = services.get(directory);
-        if (supervisor == null) {
+        ServiceInstance instance = services.get(directory);
+        if (instance == null) {
             var starter = new ProcessStarter(Launcher.ofThisProcess(), System.getenv());
-            supervisor = create.apply(starter, directory);
-            services.put(directory, supervisor);
+            instance = create.apply(starter, directory);
+            services.put(directory, instance);
         }
-        return supervisor.ensure();
+        return instance.ensure();
     }
 
     @Override

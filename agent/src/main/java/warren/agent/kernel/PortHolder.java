@@ -38,6 +38,10 @@ public enum PortHolder {
         return holder == null ? "another program" : holder;
     }
 
+    public boolean isHeld(int port) {
+        return find(null, port) != null;
+    }
+
     /// The message of `failure`, followed by the holder if the port was in use.
     public String explain(Exception failure, int port) {
         return explain(failure, null, port, this);

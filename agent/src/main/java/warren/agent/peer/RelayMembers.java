@@ -4,8 +4,6 @@ package warren.agent.peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,12 +15,15 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.WireguardKeys;
 import warren.net.Endpoint;
 import warren.net.PublicKey;
+import warren.tunnel.files.ServiceFiles;
 import warren.tunnel.relay.RotatedKeys;
 import warren.tunnel.uapi.UapiValue;
 
 /// The members for which this node relays, and the file from which the relay process reads them.
 /// Confined to the `paths` loop.
 final class RelayMembers {
+    private static final String FILE = "members";
+
     /// How long a member stays listed without registering again: a few probes may be lost.
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -49,7 +50,7 @@ final class RelayMembers {
 
     RelayMembers(Path directory, int mbit) {
         this.directory = directory;
-        this.file = directory.resolve("members");
+        this.file = directory.resolve(FILE);
         this.mbit = mbit;
     }
 
@@ -125,11 +126,7 @@ final class RelayMembers {
                 lines.add(new RotatedKeys(entry.listed, entry.keys).line());
             }
         }
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path next = Files.write(directory.resolve("members.next"), lines);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        ServiceFiles.replace(directory, FILE, String.join("\n", lines) + "\n");
         unsaved = false;
     }
 

@@ -2,9 +2,8 @@
 package warren.agent.peer;
 
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.kernel.PortHolder;
 import warren.agent.problem.ProblemCode;
+import warren.agent.process.ServiceSupervisor;
+import warren.agent.process.ServiceSupervisor.State;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.Probe;
@@ -22,18 +23,9 @@ import warren.tunnel.relay.RelayOptions;
 /// Admits [RelayMembers], and runs the relay process while there are any. Confined to the `paths`
 /// loop.
 final class RelayRegistrar {
-    private static final Logger LOG = System.getLogger(RelayRegistrar.class.getName());
 
     /// The minimum interval between two challenges to one member.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /// How often to check that the process runs.
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /// The same while it starts, and after it has failed.
-    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// How long the process keeps running without members.
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -47,12 +39,12 @@ final class RelayRegistrar {
     private final Host host;
     private final Path directory;
     private final RelayMembers members;
+    private final ServiceSupervisor supervisor =
+            new ServiceSupervisor(this::ensure, RelayRegistrar::describe, Duration.ofSeconds(30));
     private final Map<NodeId, Challenge> challenges = new HashMap<>();
     private long usedNanos;
-    private long checkNanos;
-    private boolean running;
+    private boolean needed;
     private boolean ended;
-    private volatile @Nullable Finding problem;
 
     /// @param directory where the process looks for its file
     /// @param mbit the most to forward, in 10⁶ bits a second
@@ -61,20 +53,19 @@ final class RelayRegistrar {
         this.directory = directory;
         this.members = new RelayMembers(directory, mbit);
         this.usedNanos = host.nanoTime();
-        this.checkNanos = usedNanos;
     }
 
     /// Takes over the member list of the previous agent.
     void resume() throws IOException {
         members.load(host.nanoTime());
         if (members.isEmpty()) {
-            stop(); // an idle relay may be outdated, and is started again on demand
+            members.clear(); // an idle relay may be outdated, and is started again on demand
             return;
         }
         try {
             members.save();
         } catch (IOException e) {
-            fail(e);
+            supervisor.report(e);
         }
     }
 
@@ -129,49 +120,39 @@ final class RelayRegistrar {
         members.put(member, from, nowNanos);
         try {
             members.save();
-            return running;
+            return supervisor.isRunning();
         } catch (IOException e) {
-            fail(e);
+            supervisor.report(e);
             return false;
         }
     }
 
-    private void fail(IOException e) {
-        Finding found =
-                ProblemCode.RELAY_FAILED.of(
-                        "this node cannot relay for nodes behind NAT: "
-                                + PortHolder.UDP.explain(e, RelayOptions.PORT),
-                        "free UDP "
-                                + RelayOptions.PORT
-                                + ", or set `relay = off` in its configuration");
-        if (!found.equals(problem)) {
-            LOG.log(Level.WARNING, "relay is not running reason={0}", e.getMessage());
-        }
-        problem = found;
+    private static Finding describe(IOException e) {
+        return ProblemCode.RELAY_FAILED.of(
+                "this node cannot relay for nodes behind NAT: "
+                        + PortHolder.UDP.explain(e, RelayOptions.PORT),
+                "free UDP " + RelayOptions.PORT + ", or set `relay = off` in its configuration");
     }
 
     /// Why this node does not relay although it should; null if it does. Thread-safe.
     @Nullable Finding problem() {
-        return problem;
+        return supervisor.problem();
     }
 
     /// Keeps the process running while members are listed. Returns when to call again.
     long check(long nowNanos) {
-        if (members.isEmpty()) {
-            return nowNanos + TimeUnit.MINUTES.toNanos(1);
+        if (needed == members.isEmpty()) {
+            needed = !needed;
+            supervisor.requestCheck();
         }
-        if (checkNanos - nowNanos <= 0) {
-            try {
-                running = host.relay(directory);
-                problem = running ? null : problem;
-                checkNanos = nowNanos + (running ? CHECK_NANOS : START_NANOS);
-            } catch (IOException e) {
-                running = false;
-                fail(e);
-                checkNanos = nowNanos + RETRY_NANOS;
-            }
+        return supervisor.check(nowNanos);
+    }
+
+    private State ensure() throws IOException {
+        if (!needed) {
+            return State.UNNEEDED;
         }
-        return checkNanos;
+        return host.relay(directory) ? State.RUNNING : State.STARTING;
     }
 
     /// Takes the peers and their keys.
@@ -181,25 +162,17 @@ final class RelayRegistrar {
         members.update(peers, nowNanos);
         try {
             members.save();
-            if (members.isEmpty()) {
-                problem = null; // no member needs the relay, and the next registration tries again
-                if (nowNanos - usedNanos > IDLE_NANOS) {
-                    stop();
-                }
+            if (members.isEmpty() && nowNanos - usedNanos > IDLE_NANOS) {
+                members.clear();
             }
         } catch (IOException e) {
-            fail(e);
+            supervisor.report(e);
         }
     }
 
     /// Stops the process, if it runs, and admits no more members.
     void end() throws IOException {
         ended = true;
-        stop();
-    }
-
-    private void stop() throws IOException {
-        running = false;
         members.clear();
     }
 }

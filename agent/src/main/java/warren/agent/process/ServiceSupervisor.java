@@ -4,95 +4,92 @@ package warren.agent.process;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
-import warren.linux.Processes;
-import warren.tunnel.ServiceProcess;
-import warren.websocket.Settings;
-import warren.websocket.WebSocketProcess;
 
-/// Keeps a [ServiceProcess] of the agent's build running. Confined to one thread, except for
-/// [#problem].
+/// Checks, restarts and reports a helper process: the relay or the WebSocket process. Confined
+/// to one thread, except for [#problem].
 public final class ServiceSupervisor {
     private static final Logger LOG = System.getLogger(ServiceSupervisor.class.getName());
 
-    private final Path lock;
-    private final Path settings;
-    private final ProcessSupervisor supervisor;
-    private final FreezeWatch freezes;
+    /// What a check has found, and the pause until the next check.
+    public enum State {
+        RUNNING(500),
+        STARTING(50),
+        /// The node may need the process at any moment.
+        WAITING(500),
+        UNNEEDED(60_000);
 
-    /// The process that held the lock when [#ensure] began. The process may exit at any moment, for
-    /// example because its port has changed.
-    private Optional<ProcessHandle> holder = Optional.empty();
+        private final long pauseNanos;
 
-    /// @param command the process's subcommand
-    /// @param lock the file that it has locked
-    /// @param settings the file that exists while it is wanted
-    private ServiceSupervisor(
-            ProcessStarter starter, String command, Path directory, String lock, String settings) {
-        this.lock = directory.resolve(lock);
-        this.settings = directory.resolve(settings);
-        this.freezes = new FreezeWatch(command, System::nanoTime);
-        this.supervisor =
-                new ProcessSupervisor(
-                        new BuildStamp(
-                                command,
-                                directory.resolve("build"),
-                                starter,
-                                () -> Long.toString(running().pid())),
-                        directory,
-                        variables -> starter.startService(command, directory, variables),
-                        _ -> LOG.log(Level.WARNING, "the {0} crashed; restarting it", command));
-    }
-
-    public static ServiceSupervisor relay(ProcessStarter starter, Path directory) {
-        return new ServiceSupervisor(starter, "relay", directory, "indices", "members");
-    }
-
-    public static ServiceSupervisor webSocket(ProcessStarter starter, Path directory) {
-        return new ServiceSupervisor(
-                starter, "websocket", directory, WebSocketProcess.LOCK, Settings.FILE);
-    }
-
-    /// Takes the next step in starting or replacing the process, without waiting for it.
-    ///
-    /// @return whether a process is serving
-    public boolean ensure() throws IOException {
-        holder = findHolder();
-        holder.ifPresent(freezes::check);
-        if (supervisor.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
-            return supervisor.start(Duration.ZERO);
+        State(long pauseMillis) {
+            this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
         }
-        if (supervisor.prepareReplacement()) {
+    }
+
+    /// Starts or replaces the process if necessary, without waiting for it.
+    public interface Service {
+        State ensure() throws IOException;
+    }
+
+    private final Service service;
+    private final Function<IOException, Finding> describe;
+    private final Duration retry;
+
+    /// Null after a failure.
+    private @Nullable State state = State.UNNEEDED;
+
+    private long dueNanos;
+    private boolean requested = true;
+    private volatile @Nullable Finding problem;
+
+    /// @param retry the pause after a failure
+    public ServiceSupervisor(
+            Service service, Function<IOException, Finding> describe, Duration retry) {
+        this.service = service;
+        this.describe = describe;
+        this.retry = retry;
+    }
+
+    /// Makes the next [#check] run early, because the need for the process has changed.
+    public void requestCheck() {
+        requested = true;
+    }
+
+    /// Checks the process if that is due, and returns when to call again.
+    public long check(long nowNanos) {
+        if (requested || dueNanos - nowNanos <= 0) {
+            requested = false;
             try {
-                running().destroy(); // on a signal, a relay leaves its session table for the next
-                supervisor.release();
+                state = service.ensure();
+                problem = state == State.STARTING ? problem : null;
+                dueNanos = nowNanos + state.pauseNanos;
             } catch (IOException e) {
-                supervisor.replacementFailed(e);
+                state = null;
+                report(e);
+                dueNanos = nowNanos + retry.toNanos();
             }
         }
-        return true;
+        return dueNanos;
     }
 
-    /// Also empty if the process runs in another PID namespace.
-    private Optional<ProcessHandle> findHolder() throws IOException {
-        return Files.exists(lock) ? Processes.lockHolder(lock) : Optional.empty();
+    public boolean isRunning() {
+        return state == State.RUNNING;
     }
 
-    private ProcessHandle running() throws IOException {
-        return findHolder()
-                .or(() -> holder)
-                .orElseThrow(
-                        () -> new IOException("cannot find the process that has locked " + lock));
+    /// Reports a failure until the process runs or is no longer needed.
+    public void report(IOException failure) {
+        Finding found = describe.apply(failure);
+        if (!found.equals(problem)) {
+            LOG.log(Level.WARNING, "{0}", found.cause());
+        }
+        problem = found;
     }
 
-    /// Why the process is still outdated, or was recently killed; null if neither applies.
     public @Nullable Finding problem() {
-        Finding outdated = Files.exists(settings) ? supervisor.problem() : null;
-        return outdated != null ? outdated : freezes.problem();
+        return problem;
     }
 }

@@ -19,8 +19,8 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.process.BuildStamp;
 import warren.agent.process.FreezeWatch;
+import warren.agent.process.ProcessReplacer;
 import warren.agent.process.ProcessStarter;
-import warren.agent.process.ProcessSupervisor;
 import warren.control.Finding;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
@@ -43,7 +43,7 @@ public final class UserspaceTunnel implements Tunnel {
     private final Path socketDirectory;
     private final Path errors;
     private final Duration timeout;
-    private final ProcessSupervisor supervisor;
+    private final ProcessReplacer replacer;
     private final FreezeWatch freezes;
     private volatile String interfaceName;
 
@@ -89,8 +89,8 @@ public final class UserspaceTunnel implements Tunnel {
                         this::socketIdentity);
         this.timeout = timeout;
         this.freezes = new FreezeWatch(role, System::nanoTime);
-        this.supervisor =
-                new ProcessSupervisor(
+        this.replacer =
+                new ProcessReplacer(
                         stamp,
                         socketDirectory,
                         variables -> {
@@ -135,17 +135,17 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public boolean isStarting() {
-        return supervisor.isStarting();
+        return replacer.isStarting();
     }
 
     @Override
     public boolean isReplacing() {
-        return supervisor.isReplacing();
+        return replacer.isReplacing();
     }
 
     @Override
     public @Nullable Finding replacementProblem() {
-        Finding outdated = supervisor.problem();
+        Finding outdated = replacer.problem();
         return outdated != null ? outdated : freezes.problem();
     }
 
@@ -153,7 +153,7 @@ public final class UserspaceTunnel implements Tunnel {
     public Found ensure() throws IOException {
         if (isStarting() || !answers()) {
             start();
-        } else if (supervisor.prepareReplacement()) {
+        } else if (replacer.prepareReplacement()) {
             handOver();
         } else {
             return Found.RUNNING;
@@ -162,7 +162,7 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     private void start() throws IOException {
-        if (!supervisor.start(timeout)) {
+        if (!replacer.start(timeout)) {
             throw new IOException("the tunnel is still starting, and traffic waits for it");
         }
         LOG.log(Level.INFO, "tunnel started interface={0} kind=userspace", interfaceName);
@@ -173,7 +173,7 @@ public final class UserspaceTunnel implements Tunnel {
         DeviceState state = state();
         try {
             Files.deleteIfExists(socket());
-            supervisor.release();
+            replacer.release();
             start();
             DeviceTransfer.restore(state, this);
         } finally {
@@ -248,7 +248,7 @@ public final class UserspaceTunnel implements Tunnel {
     /// The process exits when its socket is removed, which deletes its interface.
     @Override
     public void remove() throws IOException {
-        supervisor.cancel();
+        replacer.cancel();
         Files.deleteIfExists(socket());
     }
 

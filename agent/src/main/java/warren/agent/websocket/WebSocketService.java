@@ -6,13 +6,13 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +26,8 @@ import warren.agent.kernel.PortHolder;
 import warren.agent.member.GossipLoop;
 import warren.agent.peer.WebSockets;
 import warren.agent.problem.ProblemCode;
+import warren.agent.process.ServiceSupervisor;
+import warren.agent.process.ServiceSupervisor.State;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -45,14 +47,6 @@ import warren.websocket.Settings;
 public final class WebSocketService implements WebSockets, Feature {
     private static final Logger LOG = System.getLogger(WebSocketService.class.getName());
 
-    /// How often to check the process: while it runs, while it starts, and after it has failed.
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final Host host;
     private final AgentConfig config;
     private final GossipLoop gossip;
@@ -60,14 +54,14 @@ public final class WebSocketService implements WebSockets, Feature {
     private final OwnEntryPoint own;
     private final EntryUrls urls;
     private final EntryTester tester;
+    private final ServiceSupervisor supervisor =
+            new ServiceSupervisor(this::ensure, this::describe, Duration.ofSeconds(10));
     private final Supplier<ProbePorts> ports;
 
     /// What the file holds; null if there is none.
     private @Nullable Settings saved;
 
     private Set<NodeId> connected = Set.of();
-    private long dueNanos;
-    private volatile @Nullable Finding problem;
 
     public WebSocketService(NodeCore core, Supplier<ProbePorts> ports) throws IOException {
         this.host = core.host();
@@ -78,7 +72,6 @@ public final class WebSocketService implements WebSockets, Feature {
         this.own = new OwnEntryPoint(config, core.files().directory(), gossip);
         this.urls = new EntryUrls(core.files().directory());
         this.tester = new EntryTester(host, proxies, core.rejoiner());
-        this.dueNanos = host.nanoTime();
     }
 
     @Override
@@ -133,20 +126,16 @@ public final class WebSocketService implements WebSockets, Feature {
     @Override
     public long update(Needs needs, long nowNanos) {
         tester.report(needs.missed());
-        if (dueNanos - nowNanos <= 0 || !needs.connected().equals(connected)) {
+        if (!needs.connected().equals(connected)) {
             connected = needs.connected();
-            try {
-                dueNanos = nowNanos + apply(own.server(nowNanos));
-            } catch (IOException e) {
-                fail(e);
-                dueNanos = nowNanos + RETRY_NANOS;
-            }
+            supervisor.requestCheck();
         }
-        return dueNanos;
+        return supervisor.check(nowNanos);
     }
 
-    /// Returns the pause until the next check.
-    private long apply(Settings.@Nullable Server server) throws IOException {
+    /// Writes the process's settings, and starts it if this node needs it.
+    private State ensure() throws IOException {
+        Settings.Server server = own.server(host.nanoTime());
         Map<Long, List<WebSocketUrl>> entries = new HashMap<>();
         records(connected).forEach(it -> entries.put(it.id().low(), urls.of(it)));
         if (server == null && entries.isEmpty()) {
@@ -154,8 +143,7 @@ public final class WebSocketService implements WebSockets, Feature {
                 stop(config);
                 saved = null;
             }
-            problem = null;
-            return config.services().webSocket() == null ? IDLE_NANOS : CHECK_NANOS;
+            return config.services().webSocket() == null ? State.UNNEEDED : State.WAITING;
         }
         UUID secret =
                 saved != null
@@ -175,37 +163,27 @@ public final class WebSocketService implements WebSockets, Feature {
             next.save(directory(config));
             saved = next;
         }
-        if (!host.webSocket(directory(config))) {
-            return START_NANOS;
-        }
-        problem = null;
-        return CHECK_NANOS;
+        return host.webSocket(directory(config)) ? State.RUNNING : State.STARTING;
     }
 
-    private void fail(IOException e) {
+    private Finding describe(IOException e) {
         Endpoint listener = config.services().webSocket();
         String reason =
-                listener != null
-                                && String.valueOf(e.getMessage()).contains("TCP " + listener.port())
+                listener != null && PortHolder.TCP.isHeld(listener.port())
                         ? PortHolder.TCP.explain(e, listener.port())
                         : PortHolder.UDP.explain(e, Loopback.PORT);
-        Finding found =
-                ProblemCode.WEBSOCKET_FAILED.of(
-                        "this node cannot carry traffic over WebSocket: " + reason,
-                        config.services().webSocket() == null
-                                ? "the agent retries automatically"
-                                : "if another program uses the port, stop it, or change `websocket` in "
-                                        + AgentConfig.FILE);
-        if (!found.equals(problem)) {
-            LOG.log(Level.WARNING, "{0}", found.cause());
-        }
-        problem = found;
+        return ProblemCode.WEBSOCKET_FAILED.of(
+                "this node cannot carry traffic over WebSocket: " + reason,
+                config.services().webSocket() == null
+                        ? "the agent retries automatically"
+                        : "if another program uses the port, stop it, or change `websocket` in "
+                                + AgentConfig.FILE);
     }
 
     public List<Finding> problems() {
         return Stream.of(
                         own.problems(),
-                        Stream.ofNullable(problem).toList(),
+                        Stream.ofNullable(supervisor.problem()).toList(),
                         entryFailures().stream().map(EntryFailure::finding).toList())
                 .flatMap(List::stream)
                 .toList();

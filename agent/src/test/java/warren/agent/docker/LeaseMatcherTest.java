@@ -25,7 +25,8 @@ class LeaseMatcherTest {
         return new LeaseMatcher(docker, Runnable::run, Duration.ZERO)
                 .match(
                         name,
-                        List.of(new Lease(OLD, "old"), new Lease(WEB, "web"), new Lease(DB, "db")));
+                        List.of(new Lease(OLD, "old"), new Lease(WEB, "web"), new Lease(DB, "db")),
+                        Set.of());
     }
 
     @Test

@@ -155,6 +155,7 @@ class RelayRegistrarTest {
 
         network.pass(Duration.ofMinutes(3));
         desk.update(peers(A));
+        desk.check(host.nanoTime());
         assertNull(desk.problem());
     }
 }

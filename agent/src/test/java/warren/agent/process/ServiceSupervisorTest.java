@@ -2,85 +2,52 @@
 package warren.agent.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.Map;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import warren.agent.Eventually;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.problem.ProblemCode;
+import warren.agent.process.ServiceSupervisor.State;
 
-/// A second JVM holds the lock, as a relay without a build stamp.
 class ServiceSupervisorTest {
-    @TempDir Path directory;
+    private static final Duration RETRY = Duration.ofSeconds(10);
 
-    public static void main(String[] arguments) throws IOException {
-        try (FileChannel table =
-                        FileChannel.open(
-                                Path.of(arguments[0]),
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.WRITE);
-                FileLock _ = table.lock()) {
-            System.out.println();
-            System.in.read();
+    private final ServiceSupervisor supervisor =
+            new ServiceSupervisor(
+                    this::ensure, e -> ProblemCode.RELAY_FAILED.of(e.getMessage(), ""), RETRY);
+
+    /// Null makes the check fail.
+    private State next;
+
+    private State ensure() throws IOException {
+        if (next == null) {
+            throw new IOException("port in use");
         }
-    }
-
-    private ServiceSupervisor supervisor(String script) {
-        return ServiceSupervisor.relay(
-                new ProcessStarter(List.of("sh", "-c", script), Map.of("WARREN_BUILD", "new")),
-                directory);
+        return next;
     }
 
     @Test
-    void stopsTheOldRelayOnlyWhenItsReplacementIsWaiting() throws IOException {
-        Files.createFile(directory.resolve("members"));
-        String classes =
-                System.getProperty("java.class.path")
-                        + ":"
-                        + System.getProperty("jdk.module.path", "");
-        Process old =
-                new ProcessBuilder(
-                                System.getProperty("java.home") + "/bin/java",
-                                "-XX:-UsePerfData",
-                                "-cp",
-                                classes,
-                                getClass().getName(),
-                                directory.resolve("indices").toString())
-                        .start();
-        try {
-            assertEquals('\n', old.getInputStream().read());
-            ServiceSupervisor broken = supervisor("echo no runtime");
-            Eventually.holds("it gives up", () -> broken.ensure() && broken.problem() != null);
-            assertTrue(broken.problem().line().contains("no runtime"));
-            assertTrue(old.isAlive());
+    void retriesAFailureOnlyAfterThePause() {
+        assertEquals(RETRY.toNanos(), supervisor.check(0));
+        next = State.RUNNING;
+        supervisor.check(RETRY.toNanos() - 1);
+        assertFalse(supervisor.isRunning());
+        supervisor.check(RETRY.toNanos());
+        assertTrue(supervisor.isRunning());
+    }
 
-            ServiceSupervisor working =
-                    supervisor(
-                            "touch $WARREN_STANDBY; while [ -e $WARREN_STANDBY ]; do sleep 0.05; done; echo ready");
-            Eventually.holds(
-                    "the old relay exits",
-                    () -> !old.isAlive() || (working.ensure() && !old.isAlive()));
-            assertNull(working.problem());
-
-            assertThrows(
-                    IOException.class,
-                    () -> {
-                        while (!broken.ensure()) {
-                            Thread.sleep(10);
-                        }
-                    });
-            assertNull(broken.problem(), "a process that has exited is not outdated");
-        } finally {
-            old.destroyForcibly();
-        }
+    @ParameterizedTest
+    @EnumSource
+    void reportsAFailureUntilTheProcessRunsOrIsNotNeeded(State state) {
+        supervisor.check(0);
+        assertEquals("port in use", supervisor.problem().cause());
+        next = state;
+        supervisor.requestCheck();
+        supervisor.check(1);
+        assertEquals(state == State.STARTING, supervisor.problem() != null);
     }
 }

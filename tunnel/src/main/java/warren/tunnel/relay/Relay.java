@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.Set;
 import warren.linux.EventFd;
 import warren.linux.udp.UdpPort;
+import warren.tunnel.files.ServiceFiles;
 
 /// A relay from its start until its file `members` is removed.
 public final class Relay {
@@ -23,13 +24,7 @@ public final class Relay {
 
     /// Whether a relay runs with this directory: it holds a lock on its table.
     public static boolean isRunning(Path directory) throws IOException {
-        Path table = directory.resolve("indices");
-        if (!Files.exists(table)) {
-            return false;
-        }
-        try (FileChannel channel = FileChannel.open(table, StandardOpenOption.WRITE)) {
-            return channel.tryLock() == null;
-        }
+        return ServiceFiles.isLocked(directory.resolve("indices"));
     }
 
     /// Forwards in the calling thread, which must be a platform thread.

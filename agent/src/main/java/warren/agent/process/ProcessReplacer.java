@@ -15,10 +15,11 @@ import warren.control.Finding;
 import warren.tunnel.Standby;
 import warren.tunnel.TunnelStarter;
 
-/// Starts the tunnel or relay process. If the running one has another build, starts its replacement
-/// alongside it. Confined to one thread, except for the methods that only report.
-public final class ProcessSupervisor {
-    private static final Logger LOG = System.getLogger(ProcessSupervisor.class.getName());
+/// Starts the tunnel, relay or WebSocket process. If the running process has another build,
+/// starts its replacement alongside it. Confined to one thread, except for the methods that
+/// only report.
+public final class ProcessReplacer {
+    private static final Logger LOG = System.getLogger(ProcessReplacer.class.getName());
 
     private final BuildStamp stamp;
     private final Path directory;
@@ -29,7 +30,7 @@ public final class ProcessSupervisor {
 
     /// @param directory a directory that both processes can write
     /// @param onCrash receives a line each time that a crashed process is started again
-    public ProcessSupervisor(
+    public ProcessReplacer(
             BuildStamp stamp,
             Path directory,
             TunnelStarter.Launch launch,
