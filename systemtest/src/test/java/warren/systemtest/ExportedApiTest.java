@@ -7,28 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the exported packages with the lists that `systemtest/wire-samples` wrote.
 final class ExportedApiTest {
-    private static Map<String, Set<String>> current;
+    /// Has a line `TYPE` for each type, and `TYPE: MEMBER` for each member.
+    private static final Set<String> current = new TreeSet<>();
 
     @BeforeAll
     static void listCurrentApi() throws IOException, ClassNotFoundException {
-        current = ExportedApi.of(Path.of(Dist.launcher()).getParent().resolveSibling("lib"));
+        var api = ExportedApi.of(Path.of(Dist.launcher()).getParent().resolveSibling("lib"));
+        current.addAll(api.keySet());
+        api.forEach((type, members) -> members.forEach(it -> current.add(type + ": " + it)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"3e15212", "110ed4d3", "44c7da73"})
     void everyPublicMemberStillExists(String release) throws IOException {
-        assertEquals("", missing(release, member -> !member.startsWith(ExportedApi.COMPONENTS)));
+        assertEquals(
+                "", missing(release, member -> !member.contains(": " + ExportedApi.COMPONENTS)));
     }
 
     @ParameterizedTest
@@ -36,31 +40,37 @@ final class ExportedApiTest {
     void recordsKeepTheirComponents(String release) throws IOException {
         assertEquals(
                 "",
-                missing(release, member -> member.startsWith(ExportedApi.COMPONENTS)),
+                missing(release, member -> member.contains(": " + ExportedApi.COMPONENTS)),
                 "changing these components breaks record patterns; add a new type instead");
     }
 
-    /// The release's types and selected members that the current build lacks, one per line.
+    /// Whatever a release exports can never be removed again.
+    @Test
+    void nothingIsExportedByAccident() throws IOException {
+        Set<String> added = new TreeSet<>(current);
+        added.removeAll(released("44c7da73"));
+        assertEquals(
+                Files.readString(Path.of("src/test/resources/exports-added.txt")).strip(),
+                String.join("\n", added),
+                "put new code into a package with a qualified export, or list it in exports-added.txt");
+    }
+
+    /// The release's selected types and members that the current build lacks, one per line.
     private static String missing(String release, Predicate<String> selected) throws IOException {
-        List<String> lines =
-                Files.readAllLines(Path.of("src/test/resources/wire", release, "exports.txt"));
-        List<String> missing = new ArrayList<>();
+        List<String> compared = released(release).stream().filter(selected).toList();
+        assertNotEquals(List.of(), compared, "the list has no such members");
+        return String.join("\n", compared.stream().filter(it -> !current.contains(it)).toList());
+    }
+
+    private static Set<String> released(String release) throws IOException {
+        Set<String> all = new TreeSet<>();
         String type = "";
-        int compared = 0;
-        for (String line : lines) {
-            if (!line.startsWith(" ")) {
-                type = line;
-                if (!current.containsKey(type)) {
-                    missing.add(type);
-                }
-            } else if (selected.test(line.strip())) {
-                compared++;
-                if (!current.getOrDefault(type, Set.of()).contains(line.strip())) {
-                    missing.add(type + ":" + line);
-                }
-            }
+        for (String line :
+                Files.readAllLines(Path.of("src/test/resources/wire", release, "exports.txt"))) {
+            boolean member = line.startsWith(" ");
+            type = member ? type : line;
+            all.add(member ? type + ":" + line : type);
         }
-        assertNotEquals(0, compared, "the list has no such members");
-        return String.join("\n", missing);
+        return all;
     }
 }
