@@ -10,7 +10,7 @@ bench_nodes() {
     local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
     if [[ $1 == nodes ]]; then
         say "$count nodes: about $((count / 4 + 6)) minutes, and $((count / 5 + 1)) GB of memory"
-        test=(-Dtest=ManyNodesTest -Dwarren.nodes="$count" -Dwarren.cut=120 -Dwarren.watch=100)
+        test=(-Dtest=ManyNodesBenchmark -Dwarren.nodes="$count" -Dwarren.cut=120)
     elif [[ $1 == monitoring ]]; then
         need_browser
         test[0]=-Dtest=MonitoringBenchmark

@@ -3,9 +3,7 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +12,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.PeerStatus;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
@@ -28,7 +25,7 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("long")
 @Scenario
-final class ManyNodesTest {
+class ManyNodesTest {
     private static final int COUNT = Integer.getInteger("warren.nodes", 6);
 
     /// The minimum duration of the partition. By default, just until each side considers the other
@@ -36,17 +33,10 @@ final class ManyNodesTest {
     private static final Duration PARTITION =
             Duration.ofSeconds(Integer.getInteger("warren.cut", 0));
 
-    /// How long to observe the idle cluster, minutes after it was formed. By default not at all.
-    private static final Duration WATCH = Duration.ofSeconds(Integer.getInteger("warren.watch", 0));
-
-    /// WireGuard rekeys after two minutes (whitepaper section 6.1). In a shorter window, a pair has
-    /// at most one handshake that nothing else caused.
-    private static final Duration REKEY = Duration.ofMinutes(2);
-
     private static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
 
-    private static final NodeTable TABLE = new NodeTable(COUNT);
-    private static NodeGroup group;
+    static final NodeTable TABLE = new NodeTable(COUNT);
+    static NodeGroup group;
 
     @BeforeAll
     static void createNodes() {
@@ -141,12 +131,6 @@ final class ManyNodesTest {
     }
 
     @Test
-    @Order(5)
-    void measuresAnIdleCluster() throws InterruptedException {
-        watch();
-    }
-
-    @Test
     @Order(6)
     void recoversAfterAllNodesAreKilled() {
         ALL.forEach(group::kill);
@@ -165,31 +149,6 @@ final class ManyNodesTest {
     void logsHaveNoException() {
         for (WarrenNode node : group.nodes()) {
             assertFalse(node.log().contains("Exception"), node::log);
-        }
-    }
-
-    /// Observes the idle cluster, and records what a node costs.
-    private static void watch() throws InterruptedException {
-        if (WATCH.isZero()) {
-            return;
-        }
-        assertTrue(WATCH.compareTo(REKEY) <= 0, "handshakes would be counted once, not twice");
-        TABLE.watch(group.nodes(), WATCH);
-        long handshakes = 0;
-        for (WarrenNode node : group.nodes()) {
-            handshakes += recentHandshakes(node);
-        }
-        TABLE.handshakes(handshakes, WATCH);
-    }
-
-    private static long recentHandshakes(WarrenNode node) {
-        try {
-            return node.control().peers().stream()
-                    .map(PeerStatus::lastHandshakeSeconds)
-                    .filter(age -> age != null && age < WATCH.toSeconds())
-                    .count();
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
     }
 }
