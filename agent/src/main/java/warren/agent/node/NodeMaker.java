@@ -141,7 +141,7 @@ final class NodeMaker {
         boolean unanswered = e.reason() == null;
         String hint =
                 unanswered && !invited ? seeds.hint("token", List.of(e.getSuppressed())) : null;
-        return new Problem(e.getMessage(), hint, unanswered);
+        return new Problem(String.valueOf(e.getMessage()), hint, unanswered);
     }
 
     private Credentials fromToken(JoinRequest request) throws RefusedException {
