@@ -52,7 +52,12 @@
 
     <!-- What a test JVM gets beyond the defaults; a module adds to it by setting this property. -->
     <test.jvmArgs/>
-    <!-- Test tags to leave out. The default is the quick tier; ./dev sets it for the other tiers. -->
+    <!-- The system properties of a profile. -->
+    <test.profileArgs/>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
+    <!-- A selection usually matches in only one module. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <!-- Test tags to leave out. The default is the quick tier; the profiles set it for the other tiers. -->
     <test.excludedGroups>long,soak,root</test.excludedGroups>
     <!-- JVMs that share a module's test classes: more where most of them wait for timers and processes. -->
     <test.forks>1</test.forks>
@@ -261,7 +266,8 @@
         <version>3.6.1</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED ${test.jvmArgs}</argLine>
+          <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED ${test.jvmArgs} ${test.profileArgs}</argLine>
+          <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- Tests of tag `kernel` run in a guest, see ./dev. -->
           <excludedGroups>kernel,${test.excludedGroups}</excludedGroups>
           <forkCount>${test.forks}</forkCount>
@@ -327,4 +333,93 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Each profile selects tests; without one, Maven runs the quick tier. See docs/testing.md. -->
+  <profiles>
+    <profile>
+      <!-- The tests of `./dev test`, apart from the guest. Needs root. -->
+      <id>ci</id>
+      <properties>
+        <test.excludedGroups>long,soak</test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds the long tests, and enlarges the simulations. -->
+      <id>all</id>
+      <properties>
+        <test.excludedGroups>soak</test.excludedGroups>
+        <test.profileArgs>-Dwarren.seeds=100 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 -Dwarren.containers=25 -Dwarren.paths=50</test.profileArgs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests in network namespaces. -->
+      <id>integration</id>
+      <properties>
+        <test.excludedGroups>soak</test.excludedGroups>
+        <groups>root</groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The soak tests, and the simulations and clusters at full size. -->
+      <id>large</id>
+      <properties>
+        <test.excludedGroups/>
+        <groups>soak,scalable</groups>
+        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50</test.profileArgs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For a benchmark that -Dtest names. -->
+      <id>benchmark</id>
+      <properties>
+        <test.excludedGroups/>
+        <test.redirect>false</test.redirect>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The spoofing and plaintext tests, to repeat with another nft in PATH. -->
+      <id>nft</id>
+      <properties>
+        <test.excludedGroups/>
+        <test>GuardedOverlayTest,VxlanTest</test>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The spoofing, isolation, MTU and plaintext tests, which otherwise run with the fast path. -->
+      <id>no-fast-path</id>
+      <properties>
+        <test.excludedGroups/>
+        <test>GuardedOverlayTest,VxlanTest,PathMtuTest,DockerNetworkTest</test>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <WARREN_TEST_SETTING>fast-path = off</WARREN_TEST_SETTING>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The tests to repeat with other values of WARREN_AEAD and WARREN_OFFLOADS. -->
+      <id>tunnel</id>
+      <properties>
+        <test.excludedGroups/>
+        <test>warren/tunnel/InteropTest,warren/tunnel/WireTest,warren/tunnel/WgToolTest</test>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The Docker tests, with the oldest supported version. -->
+      <id>oldest-docker</id>
+      <properties>
+        <test.excludedGroups>long</test.excludedGroups>
+        <groups>docker</groups>
+        <test.profileArgs>-Dwarren.docker=20.10</test.profileArgs>
+      </properties>
+    </profile>
+  </profiles>
 </project>

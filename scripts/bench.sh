@@ -19,8 +19,7 @@ bench_nodes() {
     elif [[ $1 == attach ]]; then
         test=(-Dtest=AttachBenchmark)
     fi
-    maven verify -pl systemtest -am -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true \
-        -Dtest.excludedGroups= -Dtest.nodeArgs= -Dtest.redirect=false "${test[@]}"
+    maven verify -pl systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
 
 bench() {

@@ -45,13 +45,6 @@ test_methods() {
     awk -f "$root/scripts/read-report.awk" "$reports/TEST-junit-jupiter.xml" | cut -f 3 | sed 's/[([].*//; s/.*#//' | sort -u
 }
 
-# run_classes VARIANT MODULE CLASS...: runs classes of the module's top-level package.
-run_classes() {
-    local variant=$1 module=$2
-    shift 2
-    run_junit "$variant" "$module" "${@/#/--select-class=warren.$module.}"
-}
-
 # run_junit VARIANT MODULE JUNIT_OPTION...
 run_junit() {
     local variant=$1 module=$2 reports flags
@@ -63,7 +56,7 @@ run_junit() {
         WARREN_JAVA_OPTS=$(node_jvm_flags)
     fi
     (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -ea "${flags[@]}" -cp "$(class_path "$module")" \
-        -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.docker="${docker_version:-newest}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
+        -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
         --fail-if-no-tests --details testfeed --exclude-tag kernel "$@" --reports-dir "$reports")
     record_console_run $? "$variant" "$reports"
 }

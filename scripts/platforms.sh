@@ -23,14 +23,7 @@ nft_directory() {
 nft_tests() {
     local nft
     nft=$(nft_directory "$1") || return
-    PATH=$nft:$PATH run_classes "nft of $1" systemtest GuardedOverlayTest VxlanTest
-}
-
-# docker_tests VERSION [JUNIT_OPTION...]: the system tests that use Docker, with a version that systemtest/docker-programs offers.
-docker_tests() {
-    local classes
-    mapfile -t classes < <(test_classes systemtest 'new Docker(Cluster)?[(]')
-    docker_version=$1 run_junit "Docker $1" systemtest "${classes[@]/#/--select-class=}" "${@:2}"
+    PATH=$nft:$PATH run_profile "nft of $1" nft
 }
 
 # kernel_tests SUITE [JUNIT_OPTION...]: the tests tagged `kernel`, in a guest with the suite's kernel and nft.

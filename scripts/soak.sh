@@ -49,17 +49,7 @@ soak_alone() {
 run_alone() { step "$2#$3" run_junit alone "$1" --select-class "$2" --include-methodname ".*#$3"; }
 
 # The simulations and crowds at full size.
-soak_large() {
-    # shellcheck disable=SC2034 # maven_tests reads it
-    local excluded_tags=() classes
-    classes=$(for module in $(all_modules); do
-        test_classes "$module" '@Tag[(]"soak"[)]|"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations)"'
-    done | paste -sd,)
-    rm -rf "$root"/*/target/surefire-reports
-    step Maven maven_tests -Dtest="$classes" -Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.paths=100 -Dwarren.nats=2 \
-        -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50
-    record_reports '' "$root"/*/target/surefire-reports/TEST-*.xml
-}
+soak_large() { run_profile '' large; }
 
 # All guest tests on every kernel.
 soak_kernels() {
@@ -69,7 +59,7 @@ soak_kernels() {
 }
 
 # All Docker tests with the oldest supported Docker.
-soak_docker() { docker_tests 20.10; }
+soak_docker() { run_profile "Docker 20.10" oldest-docker -Dtest.excludedGroups=; }
 
 # Installs, upgrades and removes the package under systemd, in a guest.
 soak_upgrades() {

@@ -7,18 +7,21 @@ root=${root:?}
 
 # test_command [--quick|--all] [MODULE] [MAVEN_ARG...]
 test_command() {
-    local quick='' all='' excluded_tags=(long soak)
+    local quick='' all='' profile=ci excluded_tags
     if [[ ${1:-} == --quick ]]; then
         quick=yes
         shift
     elif [[ ${1:-} == --all ]]; then
-        all=yes excluded_tags=(soak)
+        all=yes profile=all
         shift
-        set -- "$@" -Dwarren.seeds=100 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 \
-            -Dwarren.containers=25 -Dwarren.paths=50
     fi
     [[ ! " $* " =~ \ --(quick|all)\  ]] || die "usage: ./dev test [--quick|--all] [MODULE] [ARG...]"
-    if [[ $quick ]] || ! is_root; then excluded_tags+=(root); fi
+    IFS=, read -ra excluded_tags < <(tags_excluded_by "$profile")
+    if [[ $quick ]] || ! is_root; then
+        excluded_tags+=(root)
+        set -- "$@" -Dtest.excludedGroups="$(IFS=, && echo "${excluded_tags[*]}")"
+    fi
+    set -- "$@" -P"$profile"
     if [[ $quick ]]; then ready; else ready_for_tests; fi
     rm -rf "$root"/*/target/surefire-reports
     if [[ ${1:--} != -* ]]; then
@@ -36,9 +39,18 @@ test_command() {
 selects_tests() { [[ " $*" =~ \ (-Dtest=|-Dgroups=|-pl|--projects) ]]; }
 
 # Maven continues after a failed test, so that all modules report. A crashed fork still makes it fail.
-maven_tests() {
-    maven verify -Dmaven.test.failure.ignore=true -Dsurefire.failIfNoSpecifiedTests=false \
-        -Dwarren.seed="${WARREN_SEED:?}" -Dtest.excludedGroups="$(IFS=, && echo "${excluded_tags[*]}")" "$@"
+maven_tests() { maven verify -Dmaven.test.failure.ignore=true -Dwarren.seed="${WARREN_SEED:?}" "$@"; }
+
+tags_excluded_by() { sed -n "/<id>$1</,/<.profile>/s,.*<test.excludedGroups>\(.*\)<.*,\1,p" "$root/pom.xml"; }
+
+# run_profile VARIANT PROFILE [MAVEN_ARG...]: records the results of a profile's tests under the name of a variant.
+run_profile() {
+    local reports status
+    reports=$(mktemp -d "${results:?}/reports.XXXX")
+    maven_tests -P"$2" -Dtest.reports="$reports" -Dspotless.check.skip=true "${@:3}"
+    status=$?
+    record_reports "$1" "$reports"/TEST-*.xml
+    ((status == 0)) && compgen -G "$reports/TEST-*.xml" >/dev/null
 }
 
 all_modules() { sed -n 's,.*<module>\(.*\)</module>,\1,p' "$root/pom.xml"; }
@@ -95,8 +107,8 @@ system_lane() {
     local suite
     step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
     for suite in "${debian_suites[@]:?}"; do only_with_all step "nft of $suite" nft_tests "$suite"; done
-    only_with_all step "without the fast path" normal_path_tests
-    only_with_all step "Docker 20.10" docker_tests 20.10 --exclude-tag long
+    only_with_all step "without the fast path" run_profile "fast-path = off" no-fast-path
+    only_with_all step "Docker 20.10" run_profile "Docker 20.10" oldest-docker
 }
 
 module_lane() {
@@ -156,22 +168,7 @@ only_with_all() {
     if [[ $all ]] && ((EUID == 0)); then "$@"; else record skipped '' "$2" "needs --all and root"; fi
 }
 
-# The spoofing, isolation, MTU and plaintext tests, which otherwise run with the fast path.
-normal_path_tests() {
-    WARREN_TEST_SETTING='fast-path = off' \
-        run_classes "fast-path = off" systemtest GuardedOverlayTest VxlanTest PathMtuTest DockerNetworkTest
-}
-
-tunnel_tests() {
-    export "${1?}"
-    run_classes "$1" tunnel InteropTest WireTest WgToolTest
-}
+tunnel_tests() { export "${1?}" && run_profile "$1" tunnel -pl tunnel -am; }
 
 # integration_command [MAVEN_ARG...]
-integration_command() {
-    local excluded_tags=(soak)
-    ready_for_tests
-    rm -rf "$root"/*/target/surefire-reports
-    step Maven maven_tests -Dgroups=root "$@"
-    record_reports '' "$root"/*/target/surefire-reports/TEST-*.xml
-}
+integration_command() { ready_for_tests && step Maven run_profile '' integration "$@"; }

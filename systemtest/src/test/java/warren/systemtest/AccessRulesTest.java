@@ -32,6 +32,7 @@ import warren.linux.namespace.NetworkNamespace;
 
 /// Access rules with real Docker. `db` is on node b, and each node has a `web` and a `guest`.
 @Tag("root")
+@Tag("docker")
 final class AccessRulesTest {
     private static final String RULE = "web:5432 web:6000-6010/udp backup *:9187/tcp";
     private static final List<String> PORTS =

@@ -15,6 +15,7 @@ import warren.lab.Fixtures;
 /// Access rules in a cluster with the release before them.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class AccessRulesUpgradeTest {
     private final String old = Fixtures.path("old-release", "110ed4d3");
     @AutoClose private final DockerCluster cluster = new DockerCluster(old);

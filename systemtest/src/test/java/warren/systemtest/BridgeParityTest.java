@@ -32,6 +32,7 @@ import warren.lab.UpstreamDns;
 /// that remove containers or reconfigure a daemon; none depends on an earlier one.
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("docker")
 final class BridgeParityTest {
     private static final Pattern SELECTED =
             Pattern.compile(System.getProperty("warren.scenario", ""));

@@ -20,6 +20,7 @@ import warren.lab.WarrenNode;
 /// Name resolution between Docker, Podman and containerd, each on its own node.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class CniDnsTest {
     @AutoClose private final DockerCluster cluster = new DockerCluster(Dist.launcher());
     @AutoClose private final UpstreamDns upstream = Upstreams.onGateway(cluster);

@@ -24,6 +24,7 @@ import warren.linux.namespace.NetworkNamespace;
 /// Runs the files and the README commands of `examples/compose`, with stand-ins for the images.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class ComposeExampleTest {
     private static final String README = "examples/compose/README.md";
     private static final String PROXY = "counter-proxy-1";

@@ -23,6 +23,7 @@ import warren.lab.WarrenNode;
 /// Devices across a relay, and with the previous release at either end.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class DevicePathsTest {
     private static final String[] SERVER = {
         "/usr/bin/busybox", "httpd", "-f", "-p", "80", "-h", "/usr/bin"

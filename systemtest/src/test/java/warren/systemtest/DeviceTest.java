@@ -41,6 +41,7 @@ import warren.lab.WarrenNode;
 ///                   └─ other 10.9.0.2: db (Docker), web, and vault on an isolated network
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("docker")
 final class DeviceTest {
     private static final String WEB = "10.100.0.3";
     private static final String VAULT = "10.100.200.3";

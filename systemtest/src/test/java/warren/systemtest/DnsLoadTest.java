@@ -23,6 +23,8 @@ import warren.lab.UpstreamDns;
 /// The resolver under many lookups and many containers.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
+@Tag("scalable")
 final class DnsLoadTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
     private static final int LOOKUPS = Integer.getInteger("warren.lookups", 10_000);

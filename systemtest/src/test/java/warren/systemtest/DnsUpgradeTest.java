@@ -17,6 +17,7 @@ import warren.lab.UpstreamDns;
 /// directly, and `b` through 110ed4d3.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class DnsUpgradeTest {
     @AutoClose
     private final DockerCluster cluster =

@@ -30,6 +30,7 @@ import warren.lab.WarrenNode;
 /// The host has IPv6 disabled. Docker has its own mount namespace, like the snap, and the agent has
 /// only the capabilities and the view of `/proc` that its systemd unit gives it.
 @Tag("root")
+@Tag("docker")
 final class DockerDriverTest {
     private static final String HOST = "unix:///run/other.sock";
     private static final String CREATE =

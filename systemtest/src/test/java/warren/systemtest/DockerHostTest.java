@@ -30,6 +30,7 @@ import warren.lab.WarrenNode;
 ///     lan 172.31.0.2 ─┘
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("docker")
 final class DockerHostTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";

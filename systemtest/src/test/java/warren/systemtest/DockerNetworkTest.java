@@ -30,6 +30,8 @@ import warren.lab.WarrenNode;
 /// Containers of two real Docker daemons on the overlay. `db` runs on b throughout.
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("docker")
+@Tag("scalable")
 final class DockerNetworkTest {
     private static final String OUTSIDE = "10.9.0.9";
     private static final String[] SLEEP = {"/usr/bin/sleep", "1000"};

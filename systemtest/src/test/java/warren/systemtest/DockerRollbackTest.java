@@ -16,6 +16,7 @@ import warren.lab.WarrenNode;
 /// Containers with and without a local subnet, under the agent of either release.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class DockerRollbackTest {
 
     @AutoClose private final Lan lan = new Lan();

@@ -25,6 +25,7 @@ import warren.lab.WarrenNode;
 /// Behind real firewalls, Warren works or prints a command that makes it work.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class FirewallProductsTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";

@@ -24,6 +24,7 @@ import warren.lab.WarrenNode;
 
 /// WireGuard key rotation with real processes and userspace tunnels.
 @Tag("root")
+@Tag("scalable")
 final class KeyRotationTest {
     private static final int ROTATIONS = Integer.getInteger("warren.rotations", 10);
 

@@ -25,6 +25,7 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("long")
 @Scenario
+@Tag("scalable")
 class ManyNodesTest {
     private static final int COUNT = Integer.getInteger("warren.nodes", 6);
 

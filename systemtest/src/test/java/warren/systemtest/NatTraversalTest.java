@@ -30,6 +30,7 @@ import warren.lab.WarrenNode;
 ///                   ├─ NAT ─ NAT ─ double 10.3.0.2
 ///                   ┊
 @Tag("root")
+@Tag("scalable")
 final class NatTraversalTest {
     private static final int COUNT = Integer.getInteger("warren.nats", 1);
 

@@ -12,6 +12,7 @@ import warren.lab.WarrenNode;
 
 /// Runs the commands of the README's quick start on two Docker hosts.
 @Tag("root")
+@Tag("docker")
 final class QuickStartTest {
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode first = Dist.node(lan, "first", 1);

@@ -15,6 +15,7 @@ import warren.lab.WarrenNode;
 /// that was never released.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class RebootTest {
     private static final List<String> ADDRESSES = List.of("10.100.7.7", "10.100.7.8");
 

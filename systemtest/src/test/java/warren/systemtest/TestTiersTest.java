@@ -16,14 +16,19 @@ final class TestTiersTest {
     private static final String HARNESS =
             """
             set -u
-            root=$1 WARREN_SEED=1
+            root=$1 results=$1 WARREN_SEED=1
             cp ../pom.xml "$root"
             for script in junit test soak bench; do . ../scripts/$script.sh; done
-            for stub in is_root ready ready_for_tests say record_reports list_tests; do
+            for stub in is_root ready ready_for_tests say record_reports list_tests compgen; do
                 eval "$stub() { :; }"
             done
             step() { "${@:2}"; }
-            maven() { printf '%s\\n' "$@" | sed -n 's/^-Dtest.excludedGroups=\\(.*\\)/[\\1]/p'; }
+            maven() {
+                local each tags=none
+                for each; do [[ $each != -P* ]] || tags=$(tags_excluded_by "${each#-P}"); done
+                for each; do [[ $each != -Dtest.excludedGroups=* ]] || tags=${each#*=}; done
+                echo "[$tags]"
+            }
             eval "$2"
             """;
 
@@ -50,6 +55,18 @@ final class TestTiersTest {
         assertEquals(
                 run(". ../scripts/build.sh; echo \"[$(pom_property . test.excludedGroups)]\""),
                 run("ready_for_tests() { exit 1; }; test_command --quick"));
+    }
+
+    /// Otherwise the profile would silently omit the class.
+    @ParameterizedTest
+    @CsvSource({
+        "docker, new Docker(Cluster)?[(]",
+        "scalable, \"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations)"
+    })
+    void classesHaveTheTagOfTheProfileThatAffectsThem(String tag, String use) {
+        String untagged =
+                "grep -rlE --include='*Test.java' '%s' ../*/src/test/java | xargs grep -L '@Tag(\"%s\")' | grep -v TestTiersTest || true";
+        assertEquals("", run(untagged.formatted(use, tag)));
     }
 
     private String run(String command) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import warren.linux.route.LinkSettings;
 /// Whole agents on machines in memory and on virtual time. Tests everything from the API to the
 /// state of the kernel, except the kernel itself, the tunnel's process and real sockets.
 @ExtendWith(FastCurves.class)
+@Tag("scalable")
 class AgentsTest {
     /// Must be even. `./dev test --all` uses a hundred.
     private static final int SIZE = Integer.getInteger("warren.agents", 16);

@@ -20,6 +20,7 @@ import warren.lab.WarrenNode;
 /// changes, so traffic can pause. The guest's clock does not depend on the load of the host.
 @Tag("kernel")
 @Tag("long")
+@Tag("scalable")
 class KernelKeyRotationTest {
     private static final int ROTATIONS = Integer.getInteger("warren.rotations", 5);
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.node.FastCurves;
@@ -18,6 +19,7 @@ import warren.cluster.node.FastCurves;
 /// Many nodes, half of them behind NATs, find their paths on virtual time. More of them with
 /// `-Dwarren.paths=200`.
 @ExtendWith(FastCurves.class)
+@Tag("scalable")
 class PathSimulationTest {
     private static final int NODES = Integer.getInteger("warren.paths", 30);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,6 +44,7 @@ import warren.cluster.secret.Rotation;
 /// 3. All members that were never alone with it agree. So do the others, except for those that are
 ///    *apart* and say so.
 @ExtendWith(FastCurves.class)
+@Tag("scalable")
 final class EvictedNodeTest {
     private static final long SECOND = MemoryCluster.SECOND;
 
