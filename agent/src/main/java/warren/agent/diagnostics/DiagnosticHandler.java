@@ -52,34 +52,27 @@ record DiagnosticHandler(
                     : client.request(other, request.by(null), FORWARD_TIMEOUT);
         }
         Member about = client.find(request.node());
-        String target = request.target();
+        String target = Objects.requireNonNullElse(request.target(), "");
         return switch (request.ask()) {
             case ECHO ->
                     DiagnosticDatagram.padded(
                             new ContainerStatus("", inspector.hostAddress()).json(), json.length);
-            case WHY -> why(request.node(), Objects.requireNonNullElse(target, ""));
-            case SIDE ->
-                    about == null
-                            ? null
-                            : Steps.encode(
-                                            inspector.check(
-                                                    about, target == null ? null : address(target)))
-                                    .json();
+            case WHY -> why(request.node(), target);
+            case SIDE -> about == null ? null : side(about, request.target());
             case PING -> about == null ? null : ping.ping(about, null).json();
-            case PATHS -> matrix.handle(Objects.requireNonNullElse(target, "")).json();
-            case ACCESS ->
-                    encode(rules.handle(request.node(), Objects.requireNonNullElse(target, "")));
-            case RULES -> Message.json(ruleList.handle(Objects.requireNonNullElse(target, "")));
-            case KNOCK ->
-                    about == null
-                            ? null
-                            : encode(
-                                    joinPort.connectTo(about, JoinPortCheck.NO_NAT.equals(target)));
+            case PATHS -> matrix.handle(target).json();
+            case ACCESS -> encode(rules.handle(request.node(), target));
+            case RULES -> Message.json(ruleList.handle(target));
+            case KNOCK -> about == null ? null : encode(joinPort.connectTo(about, target));
         };
     }
 
     private byte[] encode(CheckResult result) {
         return Steps.encode(client.map().get().own().name(), result);
+    }
+
+    private byte[] side(Member peer, @Nullable String target) throws IOException {
+        return Steps.encode(inspector.check(peer, target == null ? null : address(target))).json();
     }
 
     private static IpAddress address(String text) throws IOException {

@@ -3,7 +3,6 @@ package warren.agent.diagnostics;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
@@ -83,52 +82,24 @@ public final class DiagnosticsFeature implements Feature {
         this.report = report;
         boolean perPeer = core.config().services().metricsPerPeer();
         this.metrics =
-                new NodeMetrics(
-                        host,
-                        map,
-                        gossip,
-                        report,
-                        perPeer,
-                        new PathTraffic(),
-                        fastPath::vxlanBytes);
+                new NodeMetrics(core, report, perPeer, new PathTraffic(), fastPath::vxlanBytes);
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);
         this.client = new DiagnosticClient(host, map, paths, transport);
         this.rules = new RuleChecks(map, names, client, admissions);
         this.ruleList = new RuleList(host, map, names, client);
         PathEndInspector checks = new PathEndInspector(host, map, paths, local, devices);
-        this.targets =
-                new TargetResolver(
-                        map,
-                        gossip,
-                        name -> {
-                            IpAddress here = checks.find(name);
-                            return here == null ? names.find(name) : List.of(here);
-                        });
-        PeerTester tester =
-                new PeerTester(
-                        host,
-                        map,
-                        gossip,
-                        paths,
-                        core.rejoiner(),
-                        client,
-                        core.config().tunnelPort());
-        this.health = new HealthAssessor(host, gossip, map, paths, local, tester);
+        this.targets = new TargetResolver(map, gossip, names);
+        PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
+        this.health = new HealthAssessor(core, paths, local, tester);
         this.explainer =
                 new PathExplainer(
                         host, map, report, checks, targets, client, tester, health, rules);
         this.ping = new PathPing(host, map, report, client);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
+        var joinPort = new JoinPortCheck(host, map, client);
         this.handler =
                 new DiagnosticHandler(
-                        new JoinPortCheck(host, map, client),
-                        checks,
-                        client,
-                        explainer,
-                        ping,
-                        matrix,
-                        rules,
-                        ruleList);
+                        joinPort, checks, client, explainer, ping, matrix, rules, ruleList);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
                 new Doctor(

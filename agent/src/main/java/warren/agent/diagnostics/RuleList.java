@@ -41,25 +41,17 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
         Map<NodeId, List<IpAddress>> byNode = new TreeMap<>();
         for (IpAddress address : names.withRules()) {
             NodeId owner = now.container(address) == null ? now.owner(address) : null;
-            byNode.computeIfAbsent(
-                            Objects.requireNonNullElse(owner, now.own().id()),
-                            _ -> new ArrayList<>())
-                    .add(address);
+            NodeId node = Objects.requireNonNullElse(owner, now.own().id());
+            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(address);
         }
         long deadlineNanos = host.nanoTime() + TIMEOUT.toNanos();
         List<ContainerRule> all = new ArrayList<>();
         for (var batch : byNode.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-            List<AsyncResult<List<ContainerRule>>> results =
-                    batch.stream()
-                            .map(
-                                    it ->
-                                            client.async(
-                                                    () ->
-                                                            fetch(
-                                                                    it.getKey(),
-                                                                    it.getValue(),
-                                                                    deadlineNanos)))
-                            .toList();
+            List<AsyncResult<List<ContainerRule>>> results = new ArrayList<>();
+            for (var node : batch) {
+                results.add(
+                        client.async(() -> fetch(node.getKey(), node.getValue(), deadlineNanos)));
+            }
             AsyncResult.collect(host, results, TIMEOUT.multipliedBy(2)).forEach(all::addAll);
         }
         return all;
@@ -68,11 +60,8 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
     private List<ContainerRule> fetch(NodeId node, List<IpAddress> addresses, long deadlineNanos) {
         List<ContainerRule> all = new ArrayList<>();
         boolean responds = true;
-        for (List<String> page :
-                addresses.stream()
-                        .map(String::valueOf)
-                        .gather(Gatherers.windowFixed(PAGE))
-                        .toList()) {
+        var pages = addresses.stream().map(String::valueOf).gather(Gatherers.windowFixed(PAGE));
+        for (List<String> page : pages.toList()) {
             List<ContainerRule> found =
                     (responds && host.nanoTime() - deadlineNanos < 0)
                             ? request(node, String.join(",", page))
@@ -83,13 +72,8 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
             } else {
                 found.stream()
                         .filter(it -> page.contains(it.address()))
-                        .forEach(
-                                it ->
-                                        all.add(
-                                                new ContainerRule(
-                                                        node.toString(),
-                                                        it.address(),
-                                                        it.allow())));
+                        .map(it -> new ContainerRule(node.toString(), it.address(), it.allow()))
+                        .forEach(all::add);
             }
         }
         return all;
@@ -100,13 +84,11 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
             return handle(addresses);
         }
         Member member = map.get().member(node);
-        byte[] response =
-                (member == null || member.state() == MemberState.DEAD)
-                        ? null
-                        : client.request(
-                                member,
-                                MemberQuestion.about(MemberQuestion.Ask.RULES, "", addresses),
-                                DiagnosticClient.REQUEST_TIMEOUT);
+        if (member == null || member.state() == MemberState.DEAD) {
+            return null;
+        }
+        MemberQuestion request = MemberQuestion.about(MemberQuestion.Ask.RULES, "", addresses);
+        byte[] response = client.request(member, request, DiagnosticClient.REQUEST_TIMEOUT);
         try {
             return response == null ? null : Message.readList(ContainerRule.class, response);
         } catch (MalformedJsonException _) {

@@ -8,16 +8,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
 import warren.agent.member.Rejoiner;
 import warren.agent.problem.Refusal;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
@@ -43,27 +41,17 @@ public final class Invitations implements InvitationIssuer, Feature {
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
 
     private final Host host;
-    private final SavedNode node;
+    private final NodeCore core;
     private final GossipLoop gossip;
-    private final Supplier<@Nullable String> exclusion;
     private final Supplier<List<HostPort>> localSeeds;
     private final InvitationTable table;
 
-    /// @param exclusion returns why this node is no longer a member; null while it is one
-    public Invitations(
-            Host host,
-            SavedNode node,
-            NodeFiles files,
-            GossipLoop gossip,
-            Supplier<@Nullable String> exclusion,
-            Supplier<List<HostPort>> localSeeds)
-            throws IOException {
-        this.host = host;
-        this.node = node;
-        this.gossip = gossip;
-        this.exclusion = exclusion;
+    public Invitations(NodeCore core, Supplier<List<HostPort>> localSeeds) throws IOException {
+        this.host = core.host();
+        this.core = core;
+        this.gossip = core.gossip();
         this.localSeeds = localSeeds;
-        this.table = new InvitationTable(host, files.directory(), node.identity().id());
+        this.table = new InvitationTable(host, core.files().directory(), core.self());
     }
 
     @Override
@@ -82,7 +70,7 @@ public final class Invitations implements InvitationIssuer, Feature {
         requireRange("uses", uses, InviteRequest.MAX_USES);
         InvitationId id = new InvitationId(host.random().nextLong());
         Invitation invitation =
-                Invitation.issue(node.cluster().id(), node.identity(), id, joinAddresses())
+                Invitation.issue(core.cluster().id(), core.saved().identity(), id, joinAddresses())
                         .withEntryPoint(gossip.view().own().entryPoint());
         long now = host.instant().getEpochSecond();
         IssuedInvitation entry =
@@ -101,7 +89,7 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     /// @throws RefusedException if no node could join through this one
     private List<HostPort> joinAddresses() throws RefusedException {
-        String excluded = exclusion.get();
+        String excluded = core.rejoiner().exclusionReason();
         if (excluded != null) {
             throw Refusal.of("cannot invite: " + excluded, null);
         }

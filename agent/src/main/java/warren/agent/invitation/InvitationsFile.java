@@ -68,13 +68,7 @@ final class InvitationsFile {
                 || expires > Instant.MAX.getEpochSecond()) {
             throw StateFiles.damaged(WHAT);
         }
-        return new IssuedInvitation(
-                id,
-                created,
-                expires,
-                uses,
-                evictions,
-                usedBy,
-                reason == 0 ? null : REASONS.get(reason - 1));
+        Redemption.Denied closed = reason == 0 ? null : REASONS.get(reason - 1);
+        return new IssuedInvitation(id, created, expires, uses, evictions, usedBy, closed);
     }
 }

@@ -42,12 +42,10 @@ public final class MetricsListener implements AutoCloseable {
             server = start(address.address().toInetAddress(), address.port());
             problem = null;
         } catch (IOException | RuntimeException e) {
+            String reason = PortHolder.TCP.explain(e, address.port());
             Finding found =
                     ProblemCode.METRICS_NOT_LISTENING.of(
-                            "cannot serve metrics on "
-                                    + address
-                                    + ": "
-                                    + PortHolder.TCP.explain(e, address.port()),
+                            "cannot serve metrics on " + address + ": " + reason,
                             "free the port, or change `metrics` in agent.conf and restart the agent");
             if (!found.equals(problem)) {
                 LOG.log(Level.WARNING, "{0}", found.line());

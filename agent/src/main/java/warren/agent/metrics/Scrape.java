@@ -48,11 +48,8 @@ public final class Scrape implements MetricsRoute.Body {
 
     /// Values with equal labels are summed.
     public void add(Metric metric, Number value, String... labels) {
-        samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>())
-                .merge(
-                        Labels.of(metric.labels(), List.of(labels)),
-                        value.doubleValue(),
-                        Double::sum);
+        var series = samples.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
+        series.merge(Labels.of(metric.labels(), List.of(labels)), value.doubleValue(), Double::sum);
     }
 
     /// Adds one sample per entry to a metric that has one label.

@@ -168,16 +168,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            startFailed(
-                    ProblemException.finding(
-                            e, ProblemCode.NODE_FAILED, "the agent retries automatically"),
-                    e);
+            String remedy = "the agent retries automatically";
+            startFailed(ProblemException.finding(e, ProblemCode.NODE_FAILED, remedy), e);
         } catch (RuntimeException e) {
-            startFailed(
-                    ProblemCode.NODE_FAILED.of(
-                            "this is a bug: the node cannot start: " + e,
-                            "report it with the agent's log"),
-                    e);
+            String cause = "this is a bug: the node cannot start: " + e;
+            startFailed(ProblemCode.NODE_FAILED.of(cause, "report it with the agent's log"), e);
         } finally {
             lock.unlock();
         }

@@ -132,15 +132,14 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         if (snapshot.link(host.tunnel().interfaceName()) != null) {
             return;
         }
+        int port = config.tunnelPort();
         try {
-            host.refuseTakenTunnelPort(config.tunnelPort());
+            host.refuseTakenTunnelPort(port);
         } catch (SocketException e) {
-            String error =
-                    "cannot use UDP "
-                            + config.tunnelPort()
-                            + " for the tunnel: "
-                            + PortHolder.UDP.explain(e, config.tunnelPort());
-            throw Refusal.of(error, "choose another port in " + AgentConfig.FILE);
+            String reason = PortHolder.UDP.explain(e, port);
+            throw Refusal.of(
+                    "cannot use UDP " + port + " for the tunnel: " + reason,
+                    "choose another port in " + AgentConfig.FILE);
         }
     }
 }

@@ -39,9 +39,7 @@ final class JoinFeature implements Feature {
         GossipLoop gossip = core.gossip();
         Supplier<@Nullable String> exclusion = core.rejoiner()::exclusionReason;
         pendingDialer = new PendingPeerDialer(host, gossip, core.rejoiner());
-        invitations =
-                new Invitations(
-                        host, core.saved(), core.files(), gossip, exclusion, publisher::localSeeds);
+        invitations = new Invitations(core, publisher::localSeeds);
         server = new JoinServer(host, core.saved(), gossip, exclusion, listener, invitations);
     }
 

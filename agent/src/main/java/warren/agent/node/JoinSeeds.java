@@ -77,11 +77,8 @@ record JoinSeeds(List<JoinAddress> addresses) {
 
     List<HostPort> tcp() {
         return addresses.stream()
-                .flatMap(
-                        it ->
-                                it instanceof JoinAddress.Tcp tcp
-                                        ? Stream.of(tcp.at())
-                                        : Stream.empty())
+                .filter(JoinAddress.Tcp.class::isInstance)
+                .map(it -> ((JoinAddress.Tcp) it).at())
                 .toList();
     }
 
@@ -96,10 +93,8 @@ record JoinSeeds(List<JoinAddress> addresses) {
     /// @param kind `token` or `invitation`
     /// @param failures why the addresses did not answer
     String hint(String kind, List<? extends Throwable> failures) {
-        for (JoinAddress each : addresses) {
-            if (each instanceof JoinAddress.WebSocket) {
-                return natHint(kind) + EntryDialing.joinRemedy(failures);
-            }
+        if (addresses.stream().anyMatch(JoinAddress.WebSocket.class::isInstance)) {
+            return natHint(kind) + EntryDialing.joinRemedy(failures);
         }
         return natHint(kind)
                 + "if this network allows only HTTPS, set `websocket = 443` on a member, restart its"

@@ -8,11 +8,10 @@ import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.diagnostics.status.VersionReport;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
-import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NodeLookup;
-import warren.agent.member.Rejoiner;
 import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
@@ -25,56 +24,51 @@ import warren.control.SecretStatus;
 import warren.control.api.Routes;
 
 /// Implements `warren secret`, `evict` and `forget`. Thread-safe.
-record MemberFeature(
-        LiveMap map,
-        GossipLoop gossip,
-        Rejoiner rejoiner,
-        Reconciler reconciler,
-        StatusReport report)
-        implements Feature {
+record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) implements Feature {
     @Override
     public void register(Registry registry) {
+        GossipLoop gossip = core.gossip();
         registry.addRoute(Routes.SECRET, _ -> report.secret());
         registry.addRoute(Routes.LAGGING_NODES, _ -> report.laggingNodes());
         registry.addRoute(Routes.ROTATE_SECRET, _ -> rotate());
         registry.addRoute(Routes.EVICT, this::evict);
         registry.addRoute(Routes.FORGET, this::forget);
-        registry.addFindings(Check.MEMBER, rejoiner::problems);
+        registry.addFindings(Check.MEMBER, core.rejoiner()::problems);
         registry.addFindings(
                 Check.MEMBER,
                 () -> DuplicateNodes.sameIdentity(gossip.status().clones(), gossip.view()));
         registry.addFindings(
                 Check.MEMBER,
-                () -> VersionReport.problems(gossip.status().unreadable(), map.get()));
+                () -> VersionReport.problems(gossip.status().unreadable(), core.map().get()));
         registry.addFindings(Check.MEMBER, gossip::problems);
     }
 
     private SecretStatus rotate() throws IOException {
-        rejoiner.requireMember();
-        gossip.secrets().rotate();
+        core.rejoiner().requireMember();
+        core.gossip().secrets().rotate();
         return report.secret();
     }
 
     private NodeRef evict(NodeRequest request) throws IOException {
-        rejoiner.requireMember();
+        core.rejoiner().requireMember();
         PendingPeer pending = pendingPeer(request);
         if (pending != null) {
-            gossip.secrets().evict(pending.id(), pending.name());
+            core.gossip().secrets().evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
         }
         Member member = named(request.node());
-        gossip.secrets().evict(member.id(), member.record().name());
+        core.gossip().secrets().evict(member.id(), member.record().name());
         reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
     }
 
     private NodeRef forget(NodeRequest request) throws IOException {
         PendingPeer pending = pendingPeer(request);
-        if (pending != null && gossip.forget(pending.id())) {
+        if (pending != null && core.gossip().forget(pending.id())) {
             return new NodeRef(pending.name(), pending.id().toString());
         }
         Member member = named(request.node());
-        if (!gossip.forget(member.id())) {
+        if (!core.gossip().forget(member.id())) {
             throw notDead(member);
         }
         reconciler.passNow();
@@ -83,7 +77,7 @@ record MemberFeature(
 
     /// Only by its full ID, which `status` prints: a current member may have the same name.
     private @Nullable PendingPeer pendingPeer(NodeRequest request) {
-        return gossip.pendingPeers().stream()
+        return core.gossip().pendingPeers().stream()
                 .filter(peer -> peer.id().toString().equals(request.node()))
                 .findFirst()
                 .orElse(null);
@@ -106,9 +100,10 @@ record MemberFeature(
     /// Repeating the eviction of `Web` must not remove `web`.
     private Member named(String wanted) throws RefusedException {
         boolean evicted =
-                gossip.keyring().evictions().stream().anyMatch(it -> it.name().equals(wanted));
+                core.gossip().keyring().evictions().stream()
+                        .anyMatch(it -> it.name().equals(wanted));
         return evicted
-                ? NodeLookup.findExactly(wanted, gossip.view())
-                : NodeLookup.find(wanted, gossip.view());
+                ? NodeLookup.findExactly(wanted, core.gossip().view())
+                : NodeLookup.find(wanted, core.gossip().view());
     }
 }

@@ -114,14 +114,7 @@ final class NodeComponents {
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, overlap);
         routes = new RouteHealth(host, cluster, overlap);
-        report =
-                new StatusReport(
-                        host,
-                        core.map(),
-                        gossip,
-                        dataPlane.paths,
-                        secretRotator,
-                        reconciler::observePeers);
+        report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         diagnostics =
                 new DiagnosticsFeature(
                         core,
@@ -139,7 +132,7 @@ final class NodeComponents {
     /// `status` lists the findings about one subject in this order.
     private List<Feature> features() {
         return List.of(
-                new MemberFeature(core.map(), gossip, core.rejoiner(), reconciler, report),
+                new MemberFeature(core, reconciler, report),
                 new TrustFeature(core, dataPlane.trusted, reconciler),
                 dataPlane,
                 new KeyFeature(core, dataPlane.keyRotation, reconciler),

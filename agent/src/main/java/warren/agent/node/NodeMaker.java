@@ -71,12 +71,8 @@ final class NodeMaker {
         this.host = host;
         this.files = files;
         this.snapshot = kernel.everything();
-        this.ranges =
-                new RangeCheck(
-                        snapshot,
-                        host.connections(),
-                        host.dnsServers(),
-                        config.services().allowOverlap());
+        boolean allowOverlap = config.services().allowOverlap();
+        this.ranges = new RangeCheck(snapshot, host.connections(), host.dnsServers(), allowOverlap);
     }
 
     /// The identity with which this machine tried to join a cluster.
@@ -180,16 +176,11 @@ final class NodeMaker {
     }
 
     private NewNode joining(Credentials credentials, NodeSettings settings) throws IOException {
-        Keys keys = keysFor(credentials.cluster);
-        NodeContent content =
-                content(settings, keys, credentials.cluster, credentials.secret.tag());
-        OwnRecord record = new OwnRecord(keys, credentials.cluster, content);
-        files.saveKeys(
-                keys.identity,
-                keys.tunnelKey,
-                credentials.cluster,
-                List.of(credentials.secret),
-                settings);
+        ClusterId id = credentials.cluster;
+        ClusterSecret secret = credentials.secret;
+        Keys keys = keysFor(id);
+        OwnRecord record = new OwnRecord(keys, id, content(settings, keys, id, secret.tag()));
+        files.saveKeys(keys.identity, keys.tunnelKey, id, List.of(secret), settings);
         JoinDialer.Welcome welcome = join(credentials, keys.identity, record);
         ClusterDescriptor cluster = welcome.joined().cluster();
         NodeId self = keys.identity.id();
@@ -197,8 +188,7 @@ final class NodeMaker {
                 welcome.joined().nodes().stream()
                         .filter(each -> !each.record().id().equals(self))
                         .toList();
-        return new NewNode(
-                keys.node(credentials.secret, settings, cluster, record.newest, others), welcome);
+        return new NewNode(keys.node(secret, settings, cluster, record.newest, others), welcome);
     }
 
     /// Joins the cluster. Starts the tunnel's process first: the member that admits this node sends
@@ -265,10 +255,8 @@ final class NodeMaker {
         }
         try {
             int epoch = credentials.secret.number();
-            files.saveRecords(
-                    new ClusterDescriptor(credentials.cluster, "", network, epoch),
-                    record,
-                    List.of());
+            var cluster = new ClusterDescriptor(credentials.cluster, "", network, epoch);
+            files.saveRecords(cluster, record, List.of());
             return null;
         } catch (IOException e) {
             return "this node cannot save its state: " + e.getMessage();

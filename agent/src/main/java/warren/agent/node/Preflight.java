@@ -36,16 +36,10 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
             report.testNftables(filter);
             report.add(wireguard());
             Snapshot snapshot = kernel.snapshot();
-            port(
-                    report,
-                    ProblemCode.TUNNEL_PORT_IN_USE,
-                    "UDP " + config.tunnelPort(),
-                    () -> resources.refuseTakenTunnelPort(snapshot));
-            port(
-                    report,
-                    ProblemCode.JOIN_PORT_IN_USE,
-                    "TCP " + config.joinPort(),
-                    () -> host.refuseTakenJoinPort(config.joinPort()));
+            PortTest tunnel = () -> resources.refuseTakenTunnelPort(snapshot);
+            port(report, ProblemCode.TUNNEL_PORT_IN_USE, "UDP " + config.tunnelPort(), tunnel);
+            PortTest join = () -> host.refuseTakenJoinPort(config.joinPort());
+            port(report, ProblemCode.JOIN_PORT_IN_USE, "TCP " + config.joinPort(), join);
             report.add(endpoint(new HostNetwork(snapshot).ownAddresses()));
         }
         report.add(

@@ -47,12 +47,9 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
         if (!target.cluster().equals(core.cluster().id())) {
             return false;
         }
+        var proxies = EntryDialing.proxies(core.config());
         JoinSeeds seeds =
-                JoinSeeds.of(
-                                request.via(),
-                                target.seeds(),
-                                target.entryPoint(),
-                                EntryDialing.proxies(core.config()))
+                JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
                         .without(Rejoiner.addresses(core.gossip().view().own()));
         NodeId issuer = target.issuer();
         if (issuer == null) {

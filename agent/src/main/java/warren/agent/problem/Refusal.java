@@ -17,12 +17,8 @@ public final class Refusal {
 
     /// Refuses a join. The bare problem is kept as the cause, for [#reason].
     public static RefusedException ofJoin(Problem problem) {
-        var refused =
-                new RefusedException(
-                        new Problem(
-                                "cannot join: " + problem.error(),
-                                problem.hint(),
-                                problem.retryable()));
+        String error = "cannot join: " + problem.error();
+        var refused = new RefusedException(new Problem(error, problem.hint(), problem.retryable()));
         refused.initCause(new RefusedException(problem));
         return refused;
     }

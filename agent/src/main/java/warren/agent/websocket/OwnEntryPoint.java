@@ -2,6 +2,7 @@
 package warren.agent.websocket;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ import warren.net.WebSocketUrl;
 import warren.websocket.Settings;
 
 /// This node as an entry point: derives the listener's settings, and publishes its URL. Confined to
-/// one thread at a time, except for [#problems].
+/// one thread at a time, except for [#problem].
 final class OwnEntryPoint {
     /// How soon a renewed certificate is used.
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -89,13 +90,10 @@ final class OwnEntryPoint {
         if (listener.address().toInetAddress().isLoopbackAddress()) {
             throw new IOException("a listener on loopback needs `websocket-url`");
         }
-        List<HostPort> all =
-                listener.address().toInetAddress().isAnyLocalAddress()
-                        ? endpoints
-                        : Stream.concat(
-                                        Stream.of(HostPort.of(listener.address(), listener.port())),
-                                        endpoints.stream())
-                                .toList();
+        List<HostPort> all = new ArrayList<>(endpoints);
+        if (!listener.address().toInetAddress().isAnyLocalAddress()) {
+            all.addFirst(HostPort.of(listener.address(), listener.port()));
+        }
         for (HostPort each :
                 Stream.concat(all.stream().filter(PublicAddresses::isPublic), all.stream())
                         .toList()) {
@@ -108,16 +106,13 @@ final class OwnEntryPoint {
         throw new IOException("no endpoint is usable in a URL, so it needs `websocket-url`");
     }
 
-    List<Finding> problems() {
-        return Stream.ofNullable(failure != null ? failure : conflict())
-                .map(
-                        reason ->
-                                ProblemCode.WEBSOCKET_FAILED.of(
-                                        "this entry point is misconfigured: " + reason,
-                                        "correct that; after editing "
-                                                + AgentConfig.FILE
-                                                + ", restart the agent"))
-                .toList();
+    @Nullable Finding problem() {
+        String reason = failure != null ? failure : conflict();
+        return reason == null
+                ? null
+                : ProblemCode.WEBSOCKET_FAILED.of(
+                        "this entry point is misconfigured: " + reason,
+                        "correct that; after editing " + AgentConfig.FILE + ", restart the agent");
     }
 
     /// Such as a bridge's address, at which the derived URL would not arrive.

@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.feature.Check;
@@ -43,7 +42,7 @@ import warren.websocket.ProxySettings;
 import warren.websocket.Settings;
 
 /// Runs the WebSocket process while this node is an entry point or needs one. After [#start] it is
-/// confined to the `paths` loop, except for [#joinedAt] and [#problems].
+/// confined to the `paths` loop, except for [#joinedAt] and [#entryFailures].
 public final class WebSocketService implements WebSockets, Feature {
     private static final Logger LOG = System.getLogger(WebSocketService.class.getName());
 
@@ -79,7 +78,10 @@ public final class WebSocketService implements WebSockets, Feature {
         registry.addRoute(
                 Routes.WEBSOCKET,
                 _ -> new WebSocketStatus(Objects.toString(gossip.view().own().entryPoint(), null)));
-        registry.addFindings(Check.PATHS, this::problems);
+        registry.addFinding(Check.PATHS, own::problem);
+        registry.addFinding(Check.PATHS, supervisor::problem);
+        registry.addFindings(
+                Check.PATHS, () -> entryFailures().stream().map(EntryFailure::finding).toList());
     }
 
     private static Path directory(AgentConfig config) {
@@ -178,15 +180,6 @@ public final class WebSocketService implements WebSockets, Feature {
                         ? "the agent retries automatically"
                         : "if another program uses the port, stop it, or change `websocket` in "
                                 + AgentConfig.FILE);
-    }
-
-    public List<Finding> problems() {
-        return Stream.of(
-                        own.problems(),
-                        Stream.ofNullable(supervisor.problem()).toList(),
-                        entryFailures().stream().map(EntryFailure::finding).toList())
-                .flatMap(List::stream)
-                .toList();
     }
 
     public List<EntryFailure> entryFailures() {

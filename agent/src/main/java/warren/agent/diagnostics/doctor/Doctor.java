@@ -23,7 +23,6 @@ import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
@@ -63,12 +62,8 @@ public record Doctor(
         DoctorReport report = new DoctorReport(map.get().own().name());
         assessment.local().forEach(report::add);
         PeerCount count = assessment.count();
-        report.add(
-                new CheckResult(
-                        "peers",
-                        count.connected() + " of " + count.total() + " peers connected",
-                        count.connected() > 0,
-                        assessment.remote()));
+        String peers = count.connected() + " of " + count.total() + " peers connected";
+        report.add(new CheckResult("peers", peers, count.connected() > 0, assessment.remote()));
         // A problem that stops the tunnel would fail these tests too, and they would name a false
         // cause.
         if (CheckResult.findingsOf(assessment.local()).stream()
@@ -144,20 +139,9 @@ public record Doctor(
         return responses;
     }
 
-    /// The names of those that this node reaches over WebSocket.
-    private static List<String> entryPoints(NetworkMap now) {
-        return now.peers().stream()
-                .filter(
-                        it ->
-                                now.path(it.id()) instanceof SelectedPath.WebSocket path
-                                        && path.isToEntryPoint())
-                .map(it -> it.record().name())
-                .toList();
-    }
-
     /// Whether this node is behind a NAT, and if so which members relay for it.
     private CheckResult nat(NetworkMap now) {
-        String entryPoints = String.join(" and ", entryPoints(now));
+        String entryPoints = String.join(" and ", RestrictedNetworks.entryPointsInUse(now));
         if (!entryPoints.isEmpty()) {
             return CheckResult.inconclusive(
                     "UDP",

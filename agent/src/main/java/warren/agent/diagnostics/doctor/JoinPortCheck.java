@@ -28,10 +28,12 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(800);
 
     /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
-    public static final String NO_NAT = "no-nat";
+    static final String NO_NAT = "no-nat";
 
     /// Connects to a node's join port, at the addresses in its signed record.
-    public CheckResult connectTo(Member node, boolean withoutNat) throws IOException {
+    ///
+    /// @param nat [#NO_NAT] if that node knows that it is not behind NAT
+    public CheckResult connectTo(Member node, String nat) throws IOException {
         HostNetwork here;
         try (Kernel kernel = host.openKernel()) {
             here = new HostNetwork(kernel.snapshot());
@@ -53,25 +55,24 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
             return CheckResult.inconclusive(
                     about, "this node has no route to any address of the other node");
         }
-        if (!withoutNat && !node.record().content().relays().isEmpty()) {
+        String self = map.get().own().name();
+        String other = node.record().name();
+        String failure = self + " cannot connect to " + other;
+        if (!nat.equals(NO_NAT) && !node.record().content().relays().isEmpty()) {
             return CheckResult.inconclusive(
                     about,
-                    "%s cannot connect to %s, which is normal behind NAT; join new nodes through another node"
-                            .formatted(name(), node.record().name()));
+                    failure + ", which is normal behind NAT; join new nodes through another node");
         }
         if (RestrictedNetworks.isRestricted(map.get())
                 && all.stream().noneMatch(it -> it.isLiteral() && here.isNear(it.address()))) {
             return CheckResult.inconclusive(
                     about,
-                    "%s cannot connect to %s at %s, but the network of %1$s may block that port"
-                            .formatted(name(), node.record().name(), all));
+                    "%s at %s, but the network of %s may block that port"
+                            .formatted(failure, all, self));
         }
-        String other = node.record().name();
+        String remedy = "open that port on " + other + ", which nodes need to join and rejoin";
         return CheckResult.failed(
-                about,
-                ProblemCode.JOIN_PORT_BLOCKED.of(
-                        "%s cannot connect to %s at %s".formatted(name(), other, all),
-                        "open that port on " + other + ", which nodes need to join and rejoin"));
+                about, ProblemCode.JOIN_PORT_BLOCKED.of(failure + " at " + all, remedy));
     }
 
     /// At another site the same private address may be this host's own.
@@ -86,10 +87,6 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
         } catch (IOException _) {
             return false;
         }
-    }
-
-    private String name() {
-        return map.get().own().name();
     }
 
     /// Makes the failures that prove nothing inconclusive.
@@ -112,9 +109,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     }
 
     private static CheckResult inconclusive(CheckResult failed, String self, String reason) {
-        return CheckResult.inconclusive(
-                        failed.about(),
-                        "%s cannot connect to %s, %s".formatted(failed.node(), self, reason))
-                .on(failed.node());
+        String text = "%s cannot connect to %s, %s".formatted(failed.node(), self, reason);
+        return CheckResult.inconclusive(failed.about(), text).on(failed.node());
     }
 }

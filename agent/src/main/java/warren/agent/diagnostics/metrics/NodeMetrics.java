@@ -10,13 +10,11 @@ import java.util.Objects;
 import warren.agent.diagnostics.status.AddressTable;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
-import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.VxlanDevice;
-import warren.agent.map.LiveMap;
-import warren.agent.member.GossipLoop;
 import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
 import warren.cluster.node.NodeId;
@@ -30,9 +28,7 @@ import warren.tunnel.uapi.TunnelCounters;
 /// @param perPeer whether to add the series of each peer
 /// @param fastPathBytes the VXLAN traffic that bypassed its device
 public record NodeMetrics(
-        Host host,
-        LiveMap map,
-        GossipLoop gossip,
+        NodeCore core,
         StatusReport report,
         boolean perPeer,
         PathTraffic traffic,
@@ -84,15 +80,15 @@ public record NodeMetrics(
 
     @Override
     public void addTo(Scrape scrape) throws IOException {
-        AddressReport addresses = new AddressTable(map.get()).report(false);
+        AddressReport addresses = new AddressTable(core.map().get()).report(false);
         List<PeerSummary> peers = report.recentPeers();
         addNode(scrape);
         addAddresses(scrape, addresses);
         addTraffic(scrape, peers);
         Map<NodeId, Long> latencies = Map.of();
         try {
-            latencies = gossip.latencies();
-            for (var drop : gossip.drops().entrySet()) {
+            latencies = core.gossip().latencies();
+            for (var drop : core.gossip().drops().entrySet()) {
                 String reason = drop.getKey().name().toLowerCase(Locale.ROOT);
                 scrape.add(GOSSIP_DROPPED_TOTAL, drop.getValue(), reason);
             }
@@ -103,16 +99,16 @@ public record NodeMetrics(
         others.addSummary(scrape);
         if (perPeer) {
             others.addEach(scrape);
-            new WireguardMetrics(host.tunnel().interfaceName(), peers).addTo(scrape);
+            new WireguardMetrics(core.host().tunnel().interfaceName(), peers).addTo(scrape);
         }
     }
 
     private void addNode(Scrape scrape) {
         Membership self = report.membership();
-        String tunnel = host.tunnel().kind();
+        String tunnel = core.host().tunnel().kind();
         scrape.info(NODE_INFO, self.name(), self.id(), self.cluster(), tunnel);
-        scrape.add(SECRET_EPOCH, gossip.keyring().newest().number());
-        scrape.add(CONTAINERS, map.get().local().containers().size());
+        scrape.add(SECRET_EPOCH, core.gossip().keyring().newest().number());
+        scrape.add(CONTAINERS, core.map().get().local().containers().size());
     }
 
     private static void addAddresses(Scrape scrape, AddressReport addresses) {
@@ -127,15 +123,14 @@ public record NodeMetrics(
 
     private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
         Map<String, ByteCounts> byPath = new HashMap<>(traffic.update(peers));
-        byPath.put(
-                "vxlan",
-                traffic.updateVxlan(host.linkBytes(VxlanDevice.NAME)).plus(fastPathBytes.run()));
+        ByteCounts vxlan = traffic.updateVxlan(core.host().linkBytes(VxlanDevice.NAME));
+        byPath.put("vxlan", vxlan.plus(fastPathBytes.run()));
         byPath.forEach(
                 (path, bytes) -> {
                     scrape.add(RECEIVE_BYTES_TOTAL, bytes.received(), path);
                     scrape.add(TRANSMIT_BYTES_TOTAL, bytes.sent(), path);
                 });
-        TunnelCounters counters = host.tunnel().counters();
+        TunnelCounters counters = core.host().tunnel().counters();
         if (counters != null) {
             scrape.add(TUNNEL_HANDSHAKES_TOTAL, counters.handshakes());
             scrape.addAll(TUNNEL_DROPPED_PACKETS_TOTAL, counters.drops());

@@ -16,12 +16,9 @@ public final class PathTraffic {
     private final Map<String, ByteCounts> totals =
             new HashMap<>(
                     Map.of(
-                            "direct",
-                            ByteCounts.ZERO,
-                            "relayed",
-                            ByteCounts.ZERO,
-                            "websocket",
-                            ByteCounts.ZERO));
+                            "direct", ByteCounts.ZERO,
+                            "relayed", ByteCounts.ZERO,
+                            "websocket", ByteCounts.ZERO));
     private Map<NodeId, ByteCounts> previous = Map.of();
 
     /// The tunnel outlives the agent, so the first reading is only a baseline.

@@ -20,39 +20,21 @@ import warren.net.PeerState;
 /// validation and sorting of labels, so each peer's labels are built once, in sorted order.
 final class WireguardMetrics {
     private static final Metric PEER_INFO =
-            Metric.of(
-                    "wireguard_peer_info",
-                    "The peer's endpoint and name",
-                    "device",
-                    "public_key",
-                    "endpoint",
-                    "name");
+            perPeer("wireguard_peer_info", "The peer's endpoint and name", "endpoint", "name");
     private static final Metric PEER_ALLOWED_IPS_INFO =
-            Metric.of(
+            perPeer(
                     "wireguard_peer_allowed_ips_info",
                     "A prefix routed to the peer",
-                    "device",
-                    "public_key",
                     "allowed_ips",
                     "family");
     private static final Metric PEER_RECEIVE_BYTES_TOTAL =
-            Metric.of(
-                    "wireguard_peer_receive_bytes_total",
-                    "WireGuard bytes received from the peer",
-                    "device",
-                    "public_key");
+            perPeer("wireguard_peer_receive_bytes_total", "WireGuard bytes received from the peer");
     private static final Metric PEER_TRANSMIT_BYTES_TOTAL =
-            Metric.of(
-                    "wireguard_peer_transmit_bytes_total",
-                    "WireGuard bytes sent to the peer",
-                    "device",
-                    "public_key");
+            perPeer("wireguard_peer_transmit_bytes_total", "WireGuard bytes sent to the peer");
     private static final Metric PEER_LAST_HANDSHAKE_SECONDS =
-            Metric.of(
+            perPeer(
                     "wireguard_peer_last_handshake_seconds",
-                    "Unix time of the last handshake, or 0",
-                    "device",
-                    "public_key");
+                    "Unix time of the last handshake, or 0");
 
     private static final Labels IPV4 = Labels.of("family", "IPv4");
     private static final Labels IPV6 = Labels.of("family", "IPv6");
@@ -71,6 +53,13 @@ final class WireguardMetrics {
             }
         }
         peers.sort(Comparator.comparing(it -> it.labels.getValue(1)));
+    }
+
+    /// Declares a metric whose first labels identify the peer.
+    private static Metric perPeer(String name, String help, String... moreLabels) {
+        List<String> labels = new ArrayList<>(List.of("device", "public_key"));
+        labels.addAll(List.of(moreLabels));
+        return new Metric(name, help, List.copyOf(labels));
     }
 
     void addTo(Scrape scrape) {

@@ -20,18 +20,12 @@ public final class Steps {
     /// Older agents decide by these subjects what a step can explain.
     private static final Map<String, ProblemCode> SUBJECTS =
             Map.of(
-                    "firewall",
-                    ProblemCode.FIREWALL_DROPS_TUNNEL,
-                    "input",
-                    ProblemCode.FIREWALL_DROPS_GOSSIP,
-                    "forwarding",
-                    ProblemCode.FIREWALL_DROPS_FORWARDING,
-                    "route",
-                    ProblemCode.ROUTE_CONFLICT,
-                    "clock",
-                    ProblemCode.CLOCK_BEHIND,
-                    "container",
-                    ProblemCode.CONTAINER_FIREWALL);
+                    "firewall", ProblemCode.FIREWALL_DROPS_TUNNEL,
+                    "input", ProblemCode.FIREWALL_DROPS_GOSSIP,
+                    "forwarding", ProblemCode.FIREWALL_DROPS_FORWARDING,
+                    "route", ProblemCode.ROUTE_CONFLICT,
+                    "clock", ProblemCode.CLOCK_BEHIND,
+                    "container", ProblemCode.CONTAINER_FIREWALL);
 
     private Steps() {}
 

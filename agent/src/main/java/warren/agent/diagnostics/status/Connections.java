@@ -51,10 +51,8 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
             }
         }
         silent.sort(Comparator.comparing(SilentPeer::since));
-        return new Connections(
-                new PeerCount(
-                        members.size(), connected, members.size() - connected - silent.size()),
-                silent);
+        int idle = members.size() - connected - silent.size();
+        return new Connections(new PeerCount(members.size(), connected, idle), silent);
     }
 
     /// Moves the start of each silence forward to the peer's last reply, if that is later.

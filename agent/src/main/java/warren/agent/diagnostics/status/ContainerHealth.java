@@ -52,10 +52,8 @@ public final class ContainerHealth {
         List<Finding> found = new ArrayList<>();
         try (Attacher attacher = host.openAttacher()) {
             for (Container container : due) {
-                LinkFault fault =
-                        attacher.fault(
-                                container,
-                                map.get().cluster().network().around(container.address()).prefix());
+                var network = map.get().cluster().network().around(container.address());
+                LinkFault fault = attacher.fault(container, network.prefix());
                 // Any other container without a link is being detached, or is about to get a new
                 // link.
                 boolean lasts = fault != LinkFault.DELETED || lost.contains(container);

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.feature.NodeCore;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.SelectedPath;
@@ -50,16 +51,10 @@ public final class HealthAssessor {
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    public HealthAssessor(
-            Host host,
-            GossipLoop gossip,
-            LiveMap map,
-            PathLoop paths,
-            HostChecks local,
-            PeerTester tester) {
-        this.host = host;
-        this.gossip = gossip;
-        this.map = map;
+    public HealthAssessor(NodeCore core, PathLoop paths, HostChecks local, PeerTester tester) {
+        this.host = core.host();
+        this.gossip = core.gossip();
+        this.map = core.map();
         this.paths = paths;
         this.local = local;
         this.tester = tester;

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.PathSnapshot;
 import warren.agent.map.TunnelHealth;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.node.NodeId;
 import warren.control.Finding;
 
 /// Describes paths that reach a running peer, but do not carry its traffic. Pure.
@@ -63,17 +65,13 @@ public final class PathFaults {
     /// One finding for each kind of fault that keeps peers on a relay or on WebSocket.
     public static List<Finding> detours(NetworkMap map) {
         Map<TunnelHealth, List<String>> peers = new EnumMap<>(TunnelHealth.class);
-        map.paths()
-                .paths()
-                .forEach(
-                        (id, path) -> {
-                            if (path.avoided() != null
-                                    && path.selected().isIndirect()
-                                    && map.carriesTraffic(id)) {
-                                peers.computeIfAbsent(path.avoided(), _ -> new ArrayList<>())
-                                        .add(map.name(id));
-                            }
-                        });
+        for (var entry : map.paths().paths().entrySet()) {
+            NodeId id = entry.getKey();
+            PathSnapshot.Path path = entry.getValue();
+            if (path.avoided() != null && path.selected().isIndirect() && map.carriesTraffic(id)) {
+                peers.computeIfAbsent(path.avoided(), _ -> new ArrayList<>()).add(map.name(id));
+            }
+        }
         return peers.entrySet().stream().map(it -> detour(it.getKey(), it.getValue())).toList();
     }
 

@@ -96,13 +96,10 @@ record PeerCause(
         if (successor == null || peer.isRunning()) {
             return Optional.empty();
         }
+        String other = successor.name() + " (" + PeerTester.shortId(successor.id()) + ")";
         return Optional.of(
                 ProblemCode.PEER_REPLACED.of(
-                        "%s, and another node, %s (%s), now has its address"
-                                .formatted(
-                                        silence(),
-                                        successor.name(),
-                                        PeerTester.shortId(successor.id())),
+                        silence() + ", and another node, " + other + ", now has its address",
                         "if the machine was reinstalled or is permanently gone, " + runForget()));
     }
 

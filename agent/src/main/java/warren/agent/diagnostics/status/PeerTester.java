@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -23,14 +24,12 @@ import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
-import warren.agent.host.Host;
+import warren.agent.feature.NodeCore;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SelectedPath;
-import warren.agent.member.GossipLoop;
 import warren.agent.member.Rejoiner;
 import warren.agent.member.SharedAddresses;
 import warren.agent.peer.Contact;
@@ -53,14 +52,7 @@ import warren.linux.route.Route;
 import warren.net.IpAddress;
 
 /// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
-public record PeerTester(
-        Host host,
-        LiveMap map,
-        GossipLoop gossip,
-        PathLoop paths,
-        Rejoiner rejoiner,
-        DiagnosticClient client,
-        int tunnelPort) {
+public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort) {
     /// A peer that answers within this time skips the other tests.
     private static final Duration QUICK = Duration.ofMillis(200);
 
@@ -78,7 +70,7 @@ public record PeerTester(
     List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
         List<AsyncResult<PeerEvidence>> all =
                 silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
-        return AsyncResult.collect(host, all, Duration.ofSeconds(12));
+        return AsyncResult.collect(core.host(), all, Duration.ofSeconds(12));
     }
 
     /// @param target a container that the peer should check too
@@ -87,24 +79,21 @@ public record PeerTester(
         Set<Fact> facts = ConcurrentHashMap.newKeySet();
         List<AsyncResult<?>> running = new ArrayList<>();
         running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
-        AsyncResult.await(host, running, QUICK);
+        AsyncResult.await(core.host(), running, QUICK);
         AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target));
         running.add(direct);
         AsyncResult<PathEnd> forwarded = new AsyncResult<>();
-        SharedAddresses shared = new SharedAddresses(map.get().view(), peer);
+        SharedAddresses shared = new SharedAddresses(core.map().get().view(), peer);
         Set<String> unresolved = new ConcurrentSkipListSet<>();
         Supplier<@Nullable Boolean> probe = () -> null;
         Finding route = null;
         Finding detour = null;
         addKnownFacts(silentPeer, facts);
-        try (Kernel kernel = host.openKernel()) {
+        try (Kernel kernel = core.host().openKernel()) {
             if (!facts.contains(Fact.AGENT_REPLY)) {
                 IpAddress address = peer.address();
-                running.add(
-                        check(
-                                facts,
-                                Fact.PING_REPLY,
-                                () -> host.isAnswering(address, PING_TIMEOUT)));
+                BooleanSupplier ping = () -> core.host().isAnswering(address, PING_TIMEOUT);
+                running.add(check(facts, Fact.PING_REPLY, ping));
                 forwarded = client.async(() -> askThroughOthers(peer));
                 running.add(forwarded);
                 probe = paths.test(peer.id());
@@ -112,7 +101,7 @@ public record PeerTester(
                 route = route(kernel, snapshot, peer);
                 detour = detour(kernel, snapshot, peer);
                 HostNetwork here = new HostNetwork(snapshot);
-                if (EntryPointCause.needsEntryPoint(peer, answering(), map.get(), here)) {
+                if (EntryPointCause.needsEntryPoint(peer, answering(), core.map().get(), here)) {
                     facts.add(Fact.NEEDS_ENTRY_POINT);
                 }
                 for (HostPort at : joinAddresses(peer, here)) {
@@ -121,7 +110,7 @@ public record PeerTester(
                                     && RestrictedNetworks.mayRouterRefuse(
                                             peer.record().content(),
                                             at.address(),
-                                            RestrictedNetworks.usesEntryPoint(map.get())
+                                            RestrictedNetworks.usesEntryPoint(core.map().get())
                                                     && !here.isNear(at.address()));
                     if (!shared.isAnothers(at)) {
                         running.add(client.async(() -> facts.addAll(connect(at, viaRouter))));
@@ -139,7 +128,7 @@ public record PeerTester(
         } catch (IOException _) {
             // Fewer facts leave the cause unknown.
         }
-        AsyncResult.await(host, running, REQUEST_TIMEOUT.plus(QUICK));
+        AsyncResult.await(core.host(), running, REQUEST_TIMEOUT.plus(QUICK));
         Boolean replied = probe.get();
         if (replied != null) {
             facts.add(replied ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
@@ -155,19 +144,16 @@ public record PeerTester(
         if (side != null) {
             facts.add(Fact.AGENT_REPLY);
         }
-        int port =
-                peer.record().content().endpoints().stream()
-                        .mapToInt(HostPort::port)
-                        .findFirst()
-                        .orElse(tunnelPort);
+        List<HostPort> endpoints = peer.record().content().endpoints();
+        int port = endpoints.isEmpty() ? tunnelPort : endpoints.getFirst().port();
         return new PeerEvidence(
                 silentPeer,
-                host.instant(),
+                core.host().instant(),
                 handle(peer),
                 port,
                 facts,
                 route,
-                rejoiner.explain(peer.id()),
+                core.rejoiner().explain(peer.id()),
                 List.copyOf(unresolved),
                 silentRelays(peer),
                 shared.successor(),
@@ -175,7 +161,7 @@ public record PeerTester(
     }
 
     private List<String> silentRelays(Member peer) {
-        NetworkMap now = map.get();
+        NetworkMap now = core.map().get();
         List<NodeId> relays = peer.record().content().relays();
         return relays.stream().anyMatch(now::carriesTraffic)
                 ? List.of()
@@ -183,7 +169,7 @@ public record PeerTester(
     }
 
     private List<Member> answering() {
-        Set<NodeId> silent = gossip.status().unanswered().keySet();
+        Set<NodeId> silent = core.gossip().status().unanswered().keySet();
         return client.connected().stream().filter(it -> !silent.contains(it.id())).toList();
     }
 
@@ -209,10 +195,8 @@ public record PeerTester(
     }
 
     private MemberQuestion sideRequest(@Nullable IpAddress target) {
-        return MemberQuestion.about(
-                MemberQuestion.Ask.SIDE,
-                map.get().own().id().toString(),
-                target == null ? null : target.toString());
+        String self = core.map().get().own().id().toString();
+        return MemberQuestion.about(MemberQuestion.Ask.SIDE, self, Objects.toString(target, null));
     }
 
     private static @Nullable PathEnd parse(byte @Nullable [] response) {
@@ -228,32 +212,34 @@ public record PeerTester(
         Contact contact = paths.contact(peer.id());
         boolean receiving =
                 contact.hasReceived()
-                        && contact.lastReceived().isAfter(host.instant().minus(SEND_INTERVAL));
+                        && contact.lastReceived()
+                                .isAfter(core.host().instant().minus(SEND_INTERVAL));
         if (receiving && contact.lastReceived().isAfter(silentPeer.since().plus(COUNTER_DELAY))) {
             facts.add(Fact.STILL_SENDING);
         }
-        switch (map.get().tunnelHealth(peer.id())) {
+        switch (core.map().get().tunnelHealth(peer.id())) {
             case ECHOES_DROPPED -> facts.add(Fact.ECHOES_DROPPED);
             case FILTERED -> facts.add(Fact.FILTERED);
             case SMALL_ONLY -> facts.add(Fact.SMALL_ONLY);
             case LOSSY -> facts.add(Fact.LOSSY);
             case PRESUMED, WITHOUT_AGENT, SILENT -> {}
         }
-        if (map.get().path(peer.id()) instanceof SelectedPath.WebSocket path && path.by() == null) {
+        if (core.map().get().path(peer.id()) instanceof SelectedPath.WebSocket path
+                && path.by() == null) {
             facts.add(Fact.OVER_WEBSOCKET);
         }
-        if (!map.get().view().hasEntryPoint()) {
+        if (!core.map().get().view().hasEntryPoint()) {
             facts.add(Fact.NO_ENTRY_POINT);
         }
         // A node behind NAT advertises a private address first, and then the NAT's.
-        if (map.get().paths().nat() != null
+        if (core.map().get().paths().nat() != null
                 && peer.content().endpoints().stream()
                         .limit(1)
                         .noneMatch(PublicAddresses::isPublic)) {
             facts.add(Fact.BOTH_BEHIND_NAT);
         }
         if (Collections.disjoint(
-                gossip.keyring().epochs().stream().map(Epoch::tag).toList(),
+                core.gossip().keyring().epochs().stream().map(Epoch::tag).toList(),
                 peer.content().epochs())) {
             facts.add(Fact.NO_COMMON_SECRET);
         }
@@ -261,16 +247,14 @@ public record PeerTester(
 
     private @Nullable Finding route(Kernel kernel, Snapshot snapshot, Member peer)
             throws IOException {
-        Finding underlay =
-                UnderlayRoutes.problem(
-                        kernel,
-                        peer.record().name(),
-                        peer.record().content().endpoints(),
-                        map.get().path(peer.id()));
-        return underlay != null
-                ? underlay
-                : RouteLookup.of(kernel, snapshot, peer.address(), host.tunnel().interfaceName())
-                        .finding();
+        List<HostPort> endpoints = peer.record().content().endpoints();
+        SelectedPath path = core.map().get().path(peer.id());
+        Finding underlay = UnderlayRoutes.problem(kernel, peer.record().name(), endpoints, path);
+        if (underlay != null) {
+            return underlay;
+        }
+        String tunnel = core.host().tunnel().interfaceName();
+        return RouteLookup.of(kernel, snapshot, peer.address(), tunnel).finding();
     }
 
     /// If packets to the peer enter another VPN, they may be lost there, so no firewall is blamed.
@@ -317,7 +301,7 @@ public record PeerTester(
 
     private Set<Fact> connect(HostPort at, boolean viaRouter) {
         try {
-            host.dial(at.address().toInetAddress(), at.port()).close();
+            core.host().dial(at.address().toInetAddress(), at.port()).close();
             return Set.of(Fact.JOIN_PORT_OPEN);
         } catch (ConnectException _) {
             return viaRouter ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
@@ -327,7 +311,7 @@ public record PeerTester(
     }
 
     private String handle(Member peer) {
-        NetworkMap now = map.get();
+        NetworkMap now = core.map().get();
         String name = peer.record().name();
         boolean shared =
                 now.own().name().equals(name)

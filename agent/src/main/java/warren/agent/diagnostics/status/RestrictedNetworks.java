@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.status;
 
+import java.util.ArrayList;
+import java.util.List;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SelectedPath;
 import warren.cluster.node.Member;
@@ -18,11 +20,19 @@ public final class RestrictedNetworks {
     }
 
     static boolean usesEntryPoint(NetworkMap map) {
-        return map.peers().stream()
-                .anyMatch(
-                        it ->
-                                map.path(it.id()) instanceof SelectedPath.WebSocket path
-                                        && path.isToEntryPoint());
+        return !entryPointsInUse(map).isEmpty();
+    }
+
+    /// The names of the entry points that this node reaches over WebSocket.
+    public static List<String> entryPointsInUse(NetworkMap map) {
+        List<String> names = new ArrayList<>();
+        for (Member peer : map.peers()) {
+            if (map.path(peer.id()) instanceof SelectedPath.WebSocket path
+                    && path.isToEntryPoint()) {
+                names.add(peer.record().name());
+            }
+        }
+        return names;
     }
 
     /// Whether the peer's own network may block the connection. Earlier releases do not say so in

@@ -11,11 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import warren.agent.container.Container;
-import warren.agent.host.Host;
+import warren.agent.feature.NodeCore;
 import warren.agent.host.Loop;
-import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
 import warren.agent.member.SecretRotator;
 import warren.agent.peer.Contact;
@@ -43,12 +41,7 @@ import warren.net.PeerState;
 ///
 /// @param refresh updates the contacts of `paths`, and waits for the reconcile loop to do so
 public record StatusReport(
-        Host host,
-        LiveMap map,
-        GossipLoop gossip,
-        PathLoop paths,
-        SecretRotator secretRotator,
-        Loop.Task refresh) {
+        NodeCore core, PathLoop paths, SecretRotator secretRotator, Loop.Task refresh) {
     private static final Logger LOG = System.getLogger(StatusReport.class.getName());
 
     /// How long `warren peers` still shows a node that left, so that operators can check that it
@@ -56,8 +49,8 @@ public record StatusReport(
     private static final long LEFT_SHOWN_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     public Membership membership() {
-        ClusterDescriptor cluster = map.get().cluster();
-        NodeRecord own = map.get().own();
+        ClusterDescriptor cluster = core.map().get().cluster();
+        NodeRecord own = core.map().get().own();
         return new Membership(
                 cluster.id().toString(),
                 cluster.network().toString(),
@@ -67,7 +60,7 @@ public record StatusReport(
     }
 
     public Status status(HealthReport health, KeyStatus key) {
-        NetworkMap now = map.get();
+        NetworkMap now = core.map().get();
         NodeRecord own = now.own();
         Membership self = membership();
         NodeStatus node =
@@ -76,7 +69,7 @@ public record StatusReport(
                         self.id(),
                         self.address(),
                         own.content().wireguardKey().toBase64(),
-                        host.tunnel().kind(),
+                        core.host().tunnel().kind(),
                         texts(now.blocks(own)),
                         texts(own.content().endpoints()),
                         NodeRecord.currentVersion(),
@@ -109,11 +102,11 @@ public record StatusReport(
 
     /// The number of the newest secret, and which nodes have it as far as this node knows.
     public SecretStatus secret() {
-        Keyring keyring = gossip.keyring();
+        Keyring keyring = core.gossip().keyring();
         int tag = keyring.newest().tag();
         List<SecretStatus.Waiting> waiting = new ArrayList<>();
         int aliveCount = 1;
-        for (Member peer : map.get().peers()) {
+        for (Member peer : core.map().get().peers()) {
             boolean alive = peer.state() == MemberState.ALIVE;
             aliveCount += alive ? 1 : 0;
             if (!peer.record().content().epochs().contains(tag)) {
@@ -134,8 +127,8 @@ public record StatusReport(
     /// The members that lack the newest secret, and how close they are to a lockout.
     public List<LaggingNode> laggingNodes() {
         List<LaggingNode> lagging = new ArrayList<>();
-        for (Member peer : map.get().peers()) {
-            int missed = gossip.keyring().missed(peer.record().content().epochs());
+        for (Member peer : core.map().get().peers()) {
+            int missed = core.gossip().keyring().missed(peer.record().content().epochs());
             if (missed > 0) {
                 int left = Epochs.KEPT - 1 - missed;
                 lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
@@ -147,7 +140,7 @@ public record StatusReport(
     /// The other nodes as `warren peers` shows them, with current counters.
     public List<PeerDetail> peers() {
         return summaries(currentContacts()).stream()
-                .map(it -> new PeerDetail(status(it), it.pathInfo(map.get())))
+                .map(it -> new PeerDetail(status(it), it.pathInfo(core.map().get())))
                 .toList();
     }
 
@@ -159,7 +152,7 @@ public record StatusReport(
     /// One peer, with current counters.
     public PeerSummary peer(Member member) {
         Contact contact = currentContacts().apply(member.id());
-        return PeerSummary.of(map.get(), member, contact, host.instant());
+        return PeerSummary.of(core.map().get(), member, contact, core.host().instant());
     }
 
     private Function<NodeId, Contact> currentContacts() {
@@ -173,8 +166,8 @@ public record StatusReport(
     }
 
     private List<PeerSummary> summaries(Function<NodeId, Contact> contacts) {
-        NetworkMap now = map.get();
-        Instant time = host.instant();
+        NetworkMap now = core.map().get();
+        Instant time = core.host().instant();
         return now.view().members().stream()
                 .filter(this::isShown)
                 .map(it -> PeerSummary.of(now, it, contacts.apply(it.id()), time))
@@ -184,11 +177,11 @@ public record StatusReport(
     private boolean isShown(Member member) {
         return member.state().isListed()
                 || (member.state() == MemberState.LEFT
-                        && host.nanoTime() - member.stateSinceNanos() < LEFT_SHOWN_NANOS);
+                        && core.host().nanoTime() - member.stateSinceNanos() < LEFT_SHOWN_NANOS);
     }
 
     private PeerStatus status(PeerSummary peer) {
-        NetworkMap now = map.get();
+        NetworkMap now = core.map().get();
         NodeRecord record = peer.member().record();
         PeerState state = peer.contact().state();
         return new PeerStatus(
@@ -199,14 +192,14 @@ public record StatusReport(
                 peer.state(),
                 peer.pathInfo(now).text(),
                 peer.endpoint(),
-                peer.handshakeSeconds(host.instant()),
+                peer.handshakeSeconds(core.host().instant()),
                 state == null ? 0 : state.rxBytes(),
                 state == null ? 0 : state.txBytes(),
                 now.mtu(record.id()),
                 texts(now.blocks(record)),
                 record.version(),
                 VersionReport.capabilities(record),
-                gossip.status().unreadable().stream()
+                core.gossip().status().unreadable().stream()
                         .filter(input -> input.sender().equals(record.id()))
                         .map(input -> VersionReport.describe(input, now).line())
                         .toList());

@@ -26,8 +26,7 @@ public final class TrustMismatches {
 
     /// The names of the nodes on these subnets that trust none of them.
     public static List<String> without(List<IpPrefix> subnets, MembersView view) {
-        return view.members().stream()
-                .filter(member -> member.state() == MemberState.ALIVE)
+        return view.alive().stream()
                 .map(member -> member.record().content())
                 .filter(other -> subnets.stream().noneMatch(other.trusted()::contains))
                 .filter(other -> subnets.stream().anyMatch(subnet -> isOn(subnet, other)))
@@ -68,10 +67,9 @@ public final class TrustMismatches {
     public static List<Finding> findings(MembersView view) {
         List<IpPrefix> own = view.own().content().trusted();
         Map<String, List<String>> nodes = new TreeMap<>();
-        for (Member member : view.members()) {
+        for (Member member : view.alive()) {
             NodeContent other = member.record().content();
-            if (member.state() != MemberState.ALIVE
-                    || other.trusted().stream().anyMatch(own::contains)) {
+            if (other.trusted().stream().anyMatch(own::contains)) {
                 continue;
             }
             for (IpPrefix ours : own) {

@@ -89,18 +89,11 @@ public record PathEndInspector(
             }
         }
         String name = map.get().own().name();
-        var facts =
-                new PathEndFacts(
-                        local,
-                        peer == null ? null : nat(map.get().paths()),
-                        routes,
-                        seen,
-                        connected);
-        return new PathEnd(
-                name,
-                host.instant().toEpochMilli(),
-                peer == null ? null : secondsSinceReceived(peer),
-                facts.checks());
+        String nat = peer == null ? null : nat(map.get().paths());
+        var facts = new PathEndFacts(local, nat, routes, seen, connected);
+        long clockMillis = host.instant().toEpochMilli();
+        Long heardSeconds = peer == null ? null : secondsSinceReceived(peer);
+        return new PathEnd(name, clockMillis, heardSeconds, facts.checks());
     }
 
     /// The NAT between this node and others; null if there is none.
@@ -122,15 +115,6 @@ public record PathEndInspector(
         return peer != null && map.get().usesVxlan(peer.id())
                 ? VxlanDevice.NAME
                 : host.tunnel().interfaceName();
-    }
-
-    /// The address of this node's container with a name; null if there is none.
-    public @Nullable IpAddress find(String name) {
-        return map.get().local().containers().stream()
-                .filter(each -> name.equals(each.title()) || name.equals(each.name()))
-                .map(Container::address)
-                .findFirst()
-                .orElse(null);
     }
 
     /// This node's own address in the overlay network; empty while it has none.
@@ -171,10 +155,8 @@ public record PathEndInspector(
 
     private @Nullable Finding linkFault(Container container) throws IOException {
         try (Attacher attacher = host.openAttacher()) {
-            LinkFault fault =
-                    attacher.fault(
-                            container,
-                            map.get().cluster().network().around(container.address()).prefix());
+            var network = map.get().cluster().network().around(container.address());
+            LinkFault fault = attacher.fault(container, network.prefix());
             return fault == null ? null : fault.describe(container);
         }
     }

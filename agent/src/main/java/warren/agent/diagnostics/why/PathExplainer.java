@@ -35,7 +35,6 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
 import warren.control.Finding;
@@ -135,21 +134,14 @@ public record PathExplainer(
     }
 
     private Explanation bad(String about, Finding finding) {
-        return new Explanation(
-                false,
-                finding.line(),
-                Steps.of(own().name(), List.of(CheckResult.failed(about, finding))),
-                List.of(finding));
-    }
-
-    private NodeRecord own() {
-        return map.get().own();
+        var steps = Steps.of(map.get().own().name(), List.of(CheckResult.failed(about, finding)));
+        return new Explanation(false, finding.line(), steps, List.of(finding));
     }
 
     /// Explains a path that does not leave this node.
     private Explanation explainLocal(@Nullable IpAddress source, @Nullable IpAddress target)
             throws IOException {
-        String here = own().name();
+        String here = map.get().own().name();
         if (target != null
                 && map.get().container(target) == null
                 && map.get().device(target) == null
@@ -252,23 +244,18 @@ public record PathExplainer(
         if (fromNode && !network(target).isCommon()) {
             return Step.State.BAD;
         }
-        CheckResult rule =
-                rules.check(
-                        new Target(null, fromNode ? null : source),
-                        new Target(peer, target),
-                        Ports.PING);
+        Target start = fromNode ? Target.LOCAL_NODE : new Target(null, source);
+        CheckResult rule = rules.check(start, new Target(peer, target), Ports.PING);
         return rule == null ? Step.State.GOOD : rule.state();
     }
 
     /// No test starts on a device, so a path from it works only if its gateway finds no problem.
     private static Explanation requireConnected(Explanation fromGateway, PathEnd gateway) {
-        return gateway.findings().isEmpty()
-                ? fromGateway
-                : new Explanation(
-                        false,
-                        gateway.findings().getFirst().on(gateway.node()).line(),
-                        fromGateway.steps(),
-                        fromGateway.findings());
+        if (gateway.findings().isEmpty()) {
+            return fromGateway;
+        }
+        String verdict = gateway.findings().getFirst().on(gateway.node()).line();
+        return new Explanation(false, verdict, fromGateway.steps(), fromGateway.findings());
     }
 
     /// Whether the other side has the container, and finds no fault.

@@ -125,15 +125,13 @@ public record PathVerdict(
         // A device can answer this node's ping, and yet fail its gateway's test with large packets.
         boolean reached =
                 path.container && !ProblemCode.DEVICE_UNREACHABLE.isIn(peer.remoteFindings());
-        return address == null || reached
-                ? null
-                : atEitherEnd()
-                        .filter(
-                                it ->
-                                        !isIpv4(address)
-                                                || !ProblemCode.FIREWALL_DROPS_NDP.matches(it))
-                        .findFirst()
-                        .orElseGet(() -> silence != null ? silence : containerSilent(address));
+        if (address == null || reached) {
+            return null;
+        }
+        return atEitherEnd()
+                .filter(it -> !isIpv4(address) || !ProblemCode.FIREWALL_DROPS_NDP.matches(it))
+                .findFirst()
+                .orElseGet(() -> silence != null ? silence : containerSilent(address));
     }
 
     private static boolean isIpv4(String address) {
@@ -202,11 +200,8 @@ public record PathVerdict(
         return path.selected instanceof SelectedPath.Vxlan
                 ? ProblemCode.VXLAN_BLOCKED.of(
                         "container traffic uses VXLAN, which appears to be blocked",
-                        "open UDP 4789 and allow VXLAN between "
-                                + own.node()
-                                + " and "
-                                + peer.name()
-                                + ", or run `warren trust SUBNET --remove`")
+                        "open UDP 4789 and allow VXLAN between %s and %s, or run `warren trust SUBNET --remove`"
+                                .formatted(own.node(), peer.name()))
                 : ProblemCode.CONTAINER_UNREACHABLE.of(
                         address + " answers only its own node, and the cause is unknown",
                         "check `nft list ruleset` and `ip route` in the container");

@@ -2,10 +2,10 @@
 package warren.agent.diagnostics.why;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
 import warren.agent.access.Client;
@@ -29,6 +29,7 @@ import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.MemberQuestion;
 import warren.control.Message;
+import warren.control.Step;
 import warren.control.api.StepDetail;
 import warren.control.text.RuleText;
 import warren.net.IpAddress;
@@ -65,11 +66,8 @@ public record RuleChecks(
             return CheckResult.passed(ABOUT, "the version of " + name + " enforces no access rules")
                     .on(name);
         }
-        byte[] response =
-                client.request(
-                        node,
-                        MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination),
-                        DiagnosticClient.REQUEST_TIMEOUT);
+        var request = MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination);
+        byte[] response = client.request(node, request, DiagnosticClient.REQUEST_TIMEOUT);
         return response == null
                 ? CheckResult.inconclusive(ABOUT, "cannot ask " + name + " about the access rule")
                         .on(name)
@@ -81,10 +79,8 @@ public record RuleChecks(
         String[] parts = destination.split(" ", 2);
         String ports = parts[parts.length - 1];
         try {
-            return decide(
-                    sender,
-                    IpAddress.parse(parts[0]),
-                    ports.equals(PING) ? Ports.PING : Ports.parse(ports));
+            IpAddress target = IpAddress.parse(parts[0]);
+            return decide(sender, target, ports.equals(PING) ? Ports.PING : Ports.parse(ports));
         } catch (IllegalArgumentException e) {
             throw new IOException("malformed request", e);
         }
@@ -175,13 +171,9 @@ public record RuleChecks(
 
     /// Adds a rule that does not refuse the connection to the explanation of its path.
     public Explanation append(Explanation path, CheckResult rule) {
-        return new Explanation(
-                path.good(),
-                path.good() ? path.verdict() + "; " + rule.summary() : path.verdict(),
-                Stream.concat(
-                                path.steps().stream(),
-                                Steps.of(map.get().own().name(), List.of(rule)).stream())
-                        .toList(),
-                path.findings());
+        String verdict = path.good() ? path.verdict() + "; " + rule.summary() : path.verdict();
+        List<Step> steps = new ArrayList<>(path.steps());
+        steps.addAll(Steps.of(map.get().own().name(), List.of(rule)));
+        return new Explanation(path.good(), verdict, steps, path.findings());
     }
 }

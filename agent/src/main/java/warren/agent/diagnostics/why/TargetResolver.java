@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +16,7 @@ import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MembersView;
 import warren.agent.member.NodeLookup;
+import warren.agent.names.Names;
 import warren.agent.problem.NameList;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
@@ -29,10 +29,7 @@ import warren.control.text.NameText;
 import warren.net.IpAddress;
 
 /// Finds what a user means by the name of a node or a container, or by an address. Thread-safe.
-///
-/// @param containers returns the addresses of the containers with a name, on any node
-public record TargetResolver(
-        LiveMap map, GossipLoop gossip, Function<String, List<IpAddress>> containers) {
+public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
     /// The length of an IPv6 address with an embedded IPv4 address. Members may send text of any
     /// length.
     private static final int LONGEST_ADDRESS = 45;
@@ -110,7 +107,7 @@ public record TargetResolver(
     }
 
     private @Nullable Target container(String wanted) throws RefusedException {
-        List<IpAddress> found = containers.apply(wanted);
+        List<IpAddress> found = addressesOf(wanted);
         if (found.isEmpty()) {
             return null;
         }
@@ -126,6 +123,16 @@ public record TargetResolver(
             return new Target(null, here.address());
         }
         return at(found.getFirst());
+    }
+
+    /// The addresses of the containers with this name. A local container hides all others.
+    private List<IpAddress> addressesOf(String name) {
+        for (Container local : map.get().local().containers()) {
+            if (name.equals(local.title()) || name.equals(local.name())) {
+                return List.of(local.address());
+            }
+        }
+        return names.find(name);
     }
 
     /// Translates a target into a form that means the same on every node.
