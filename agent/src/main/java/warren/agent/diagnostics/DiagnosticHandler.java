@@ -33,10 +33,10 @@ record DiagnosticHandler(
         PathMatrix matrix,
         RuleChecks rules,
         RuleList ruleList) {
-    /// For a request that is forwarded on behalf of another member.
+    /// How long to wait for the response to a request that is forwarded for another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
-    /// @param from authenticated by the tunnel
+    /// @param from the sender's address, which the tunnel has authenticated
     /// @return null to send no response
     byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
         MemberQuestion request = Message.read(MemberQuestion.class, json);
@@ -45,8 +45,8 @@ record DiagnosticHandler(
         }
         if (request.by() != null) {
             Member other = client.find(request.by());
-            boolean allowed =
-                    request.ask() == MemberQuestion.Ask.SIDE; // which causes no further request
+            // Only SIDE is forwarded, because handling it causes no further request.
+            boolean allowed = request.ask() == MemberQuestion.Ask.SIDE;
             return other == null || !allowed
                     ? null
                     : client.request(other, request.by(null), FORWARD_TIMEOUT);

@@ -49,7 +49,7 @@ import warren.net.IpAddress;
 /// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
 /// Changes nothing. Thread-safe; methods block for some seconds.
 public final class DiagnosticsFeature implements Feature {
-    /// For a complete `why` that another node runs.
+    /// How long to wait for another node to run a complete `why`.
     private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
     private final LiveMap map;
@@ -69,7 +69,7 @@ public final class DiagnosticsFeature implements Feature {
 
     public DiagnosticsFeature(
             NodeCore core,
-            HostChecks local,
+            HostChecks hostChecks,
             PathLoop paths,
             StatusReport report,
             Names names,
@@ -87,19 +87,19 @@ public final class DiagnosticsFeature implements Feature {
         this.client = new DiagnosticClient(host, map, paths, transport);
         this.rules = new RuleChecks(map, names, client, admissions);
         this.ruleList = new RuleList(host, map, names, client);
-        PathEndInspector checks = new PathEndInspector(host, map, paths, local, devices);
+        PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
         this.targets = new TargetResolver(map, gossip, names);
         PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
-        this.health = new HealthAssessor(core, paths, local, tester);
+        this.health = new HealthAssessor(core, paths, hostChecks, tester);
         this.explainer =
                 new PathExplainer(
-                        host, map, report, checks, targets, client, tester, health, rules);
+                        host, map, report, inspector, targets, client, tester, health, rules);
         this.ping = new PathPing(host, map, report, client);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         var joinPort = new JoinPortCheck(host, map, client);
         this.handler =
                 new DiagnosticHandler(
-                        joinPort, checks, client, explainer, ping, matrix, rules, ruleList);
+                        joinPort, inspector, client, explainer, ping, matrix, rules, ruleList);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
                 new Doctor(

@@ -56,7 +56,7 @@ record PathMatrix(
         for (DiagnosticClient.Response response : client.requestAll(members, message, TIMEOUT)) {
             try {
                 RowDetail row = Message.read(RowDetail.class, response.json());
-                // The sender decides whose row it is, so that no member can speak for another.
+                // Label the row with its sender, so that no member can report for another node.
                 String sender = response.sender().id().toString();
                 rows.add(new RowDetail(sender, row.cells(), row.findings()));
             } catch (MalformedJsonException _) {

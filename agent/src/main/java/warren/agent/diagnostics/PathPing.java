@@ -21,7 +21,7 @@ import warren.control.api.PathInfo;
 import warren.control.api.PingDetail;
 import warren.net.IpAddress;
 
-/// Measures the latency of the path to a node and, if it is relayed, of both legs. Thread-safe.
+/// Measures the latency of the path to a node and of both legs of a relayed path. Thread-safe.
 record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient client) {
     private static final int PINGS = 5;
 

@@ -25,13 +25,13 @@ import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.net.IpAddress;
 
-/// Collects the access rules of all containers. Gossip only says which containers have one, so
-/// their nodes are asked for the text. Thread-safe; blocks.
+/// Collects the access rules of all containers. Gossip only says which containers have a rule, so
+/// their nodes are asked for each rule's text. Thread-safe; blocks.
 record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
-    /// Rules per response: at most 25 kB.
+    /// The number of rules per response, which limits a response to 25 kB.
     private static final int PAGE = 16;
 
-    /// Nodes that are asked at once, each on its own thread.
+    /// How many nodes are asked at once, each on its own thread.
     private static final int BATCH = 32;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

@@ -58,15 +58,15 @@ public record Doctor(
     private static final int SAMPLED_PEERS = 3;
 
     public Explanation run() {
-        HealthReport assessment = health.reassess();
+        HealthReport healthReport = health.reassess();
         DoctorReport report = new DoctorReport(map.get().own().name());
-        assessment.local().forEach(report::add);
-        PeerCount count = assessment.count();
+        healthReport.local().forEach(report::add);
+        PeerCount count = healthReport.count();
         String peers = count.connected() + " of " + count.total() + " peers connected";
-        report.add(new CheckResult("peers", peers, count.connected() > 0, assessment.remote()));
+        report.add(new CheckResult("peers", peers, count.connected() > 0, healthReport.remote()));
         // A problem that stops the tunnel would fail these tests too, and they would name a false
         // cause.
-        if (CheckResult.findingsOf(assessment.local()).stream()
+        if (CheckResult.findingsOf(healthReport.local()).stream()
                 .noneMatch(each -> ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL)) {
             test(report);
         }
@@ -107,7 +107,7 @@ public record Doctor(
         }
     }
 
-    /// Members in restricted networks are asked only if there are no others.
+    /// Members in restricted networks are asked only if no other member is connected.
     private void testJoinPort(DoctorReport report, NetworkMap now) {
         List<Member> connected = client.connected();
         List<Member> preferred =
@@ -193,7 +193,7 @@ public record Doctor(
         return results;
     }
 
-    /// Whether the node's address in the overlay network answers. It is routed like a container's.
+    /// Pings the responding node's overlay address, which is routed like a container's address.
     private boolean isReached(DiagnosticClient.Response response) {
         try {
             String address = Message.read(ContainerStatus.class, response.json()).address();

@@ -39,7 +39,7 @@ public final class DoctorReport {
                 .forEach(findings::add);
     }
 
-    /// Loads a trial ruleset. That starts a process, so `status` does not do it.
+    /// Loads a trial ruleset. `status` skips this test, because the test starts a process.
     public void testNftables(PacketFilter filter) {
         try {
             Set<NftFeature> missing = filter.checkSupport();

@@ -21,8 +21,8 @@ public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings 
     private static final String ABOUT = "entry point";
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-    /// Responses from a server with the right certificate, which other nodes would get too. Any
-    /// other failure may be limited to this host, for example behind a router without hairpin NAT.
+    /// Errors from a server with the right certificate. Other nodes would get them too. Any other
+    /// failure may be limited to this host, for example behind a router without hairpin NAT.
     private static final Set<Kind> CONCLUSIVE =
             Set.of(Kind.REDIRECT, Kind.NOT_FOUND, Kind.BAD_GATEWAY, Kind.NO_UPGRADE);
 

@@ -24,7 +24,7 @@ import warren.net.IpAddress;
 /// connect to this node's join port. A failed attempt shows that the port is blocked only if
 /// the network of neither node can explain the failure. Thread-safe.
 public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
-    /// For a TCP connection.
+    /// How long to wait for a TCP connection to be established.
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(800);
 
     /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
@@ -75,7 +75,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                 about, ProblemCode.JOIN_PORT_BLOCKED.of(failure + " at " + all, remedy));
     }
 
-    /// At another site the same private address may be this host's own.
+    /// Skips this host's own addresses: a node at another site may use the same private address.
     private boolean isOpen(HostPort at, HostNetwork here) {
         try {
             InetAddress to = InetAddress.getByName(at.host());
@@ -89,7 +89,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
         }
     }
 
-    /// Makes the failures that prove nothing inconclusive.
+    /// Marks failed attempts as inconclusive unless they prove that the port is blocked.
     ///
     /// @param restricted whether this node or the members that were asked are in a restricted
     ///     network

@@ -26,7 +26,7 @@ import warren.tunnel.uapi.TunnelCounters;
 /// Collects the metrics of a running node, its peers and their traffic.
 ///
 /// @param perPeer whether to add the series of each peer
-/// @param fastPathBytes the VXLAN traffic that bypassed its device
+/// @param fastPathBytes the VXLAN traffic that the fast path carried, bypassing the VXLAN device
 public record NodeMetrics(
         NodeCore core,
         StatusReport report,
@@ -93,7 +93,7 @@ public record NodeMetrics(
                 scrape.add(GOSSIP_DROPPED_TOTAL, drop.getValue(), reason);
             }
         } catch (IOException _) {
-            // The problems include a stalled gossip loop.
+            // The gossip loop has stalled, which `warren_problems` already reports.
         }
         PeerMetrics others = new PeerMetrics(peers, latencies);
         others.addSummary(scrape);

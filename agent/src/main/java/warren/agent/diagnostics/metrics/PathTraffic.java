@@ -27,8 +27,8 @@ public final class PathTraffic {
     private ByteCounts vxlan = ByteCounts.ZERO;
     private @Nullable ByteCounts previousVxlan;
 
-    /// The VXLAN device's traffic since the first reading. It must restart with the agent, because
-    /// it is added to that of the fast path, which does.
+    /// The VXLAN device's traffic since the first reading. This total is added to the fast path's
+    /// counters, so like them it must start at zero when the agent restarts.
     public ByteCounts updateVxlan(ByteCounts device) {
         if (previousVxlan != null) {
             vxlan = vxlan.plus(device.since(previousVxlan));

@@ -88,7 +88,7 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
         return series;
     }
 
-    /// A dead peer's last handshake stays recent for minutes.
+    /// Reports no path for a dead peer, although its last handshake stays recent for minutes.
     private static String usablePath(PeerSummary peer) {
         return peer.member().state() == MemberState.DEAD ? "none" : peer.pathKind().label();
     }

@@ -16,8 +16,9 @@ import warren.agent.metrics.Scrape;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 
-/// The `wireguard_peer_*` series. With 1000 peers, most of their cost would be the client's
-/// validation and sorting of labels, so each peer's labels are built once, in sorted order.
+/// The `wireguard_peer_*` series. With 1000 peers, most of their cost would be the Prometheus
+/// client's validation and sorting of labels, so each peer's labels are built once, in sorted
+/// order.
 final class WireguardMetrics {
     private static final Metric PEER_INFO =
             perPeer("wireguard_peer_info", "The peer's endpoint and name", "endpoint", "name");

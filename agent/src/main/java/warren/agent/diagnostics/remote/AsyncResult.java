@@ -36,7 +36,7 @@ public final class AsyncResult<T> {
         return done;
     }
 
-    /// Waits until all are done, or the timeout expires.
+    /// Waits until all results are ready, or the timeout expires.
     public static void await(Host host, List<? extends AsyncResult<?>> all, Duration timeout) {
         host.await(() -> all.stream().allMatch(AsyncResult::isDone), POLL_NANOS, timeout.toNanos());
     }

@@ -20,7 +20,7 @@ import warren.control.MemberQuestion;
 /// Looks up other members and sends them diagnostic requests. Thread-safe.
 public record DiagnosticClient(
         Host host, LiveMap map, PathLoop paths, DiagnosticTransport transport) {
-    /// A handshake and a ping around the world take less.
+    /// Long enough for a handshake and a ping to the other side of the world.
     public static final Duration PING_TIMEOUT = Duration.ofMillis(800);
 
     public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
@@ -29,7 +29,7 @@ public record DiagnosticClient(
         return map.get().view().members().stream().filter(which).findFirst().orElse(null);
     }
 
-    /// @param id in hex, as in requests
+    /// @param id the node ID in hex, as requests carry it
     public @Nullable Member find(String id) {
         return find(member -> member.id().toString().equals(id));
     }
@@ -55,7 +55,7 @@ public record DiagnosticClient(
         }
     }
 
-    /// Sends a request to several members in parallel. Those that do not respond are omitted.
+    /// Sends a request to several members in parallel. Returns the responses that arrive in time.
     public List<Response> requestAll(
             List<Member> members, MemberQuestion request, Duration timeout) {
         List<AsyncResult<Response>> all =
@@ -68,9 +68,9 @@ public record DiagnosticClient(
         return json == null ? null : new Response(member, new String(json, UTF_8));
     }
 
-    /// Whether a datagram of this length reaches the member, and one of the same length returns.
+    /// Whether a datagram of this length reaches the member, and an equally long reply returns.
     ///
-    /// @param length without IP and UDP headers
+    /// @param length in bytes, without IP and UDP headers
     public boolean echoes(Member member, int length, Duration timeout) {
         byte[] request = DiagnosticDatagram.echo(length);
         return transport.request(member.address(), request, timeout) != null;

@@ -24,10 +24,10 @@ import warren.net.IpAddress;
 public final class DiagnosticTransport {
     private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
 
-    /// How many requests are handled at once. Further ones are dropped, and their senders retry.
+    /// How many requests are handled at once. Excess requests are dropped; their senders retry.
     private static final int MAX_CONCURRENT = 16;
 
-    /// How many of them may come from one member.
+    /// How many of the concurrent requests may come from one member.
     private static final int MAX_PER_MEMBER = 4;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

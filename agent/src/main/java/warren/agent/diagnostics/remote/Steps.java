@@ -17,7 +17,7 @@ import warren.control.api.StepDetail;
 /// Converts between [CheckResult]s and the steps that the API and other agents understand.
 public final class Steps {
 
-    /// Older agents decide by these subjects what a step can explain.
+    /// The problem that each subject stands for. Older agents classify a step by its subject alone.
     private static final Map<String, ProblemCode> SUBJECTS =
             Map.of(
                     "firewall", ProblemCode.FIREWALL_DROPS_TUNNEL,
@@ -72,7 +72,7 @@ public final class Steps {
                 end.findings());
     }
 
-    /// @param code of the finding, if an older agent sends a bad step as text only
+    /// @param code the problem code to assume if an older agent sends a bad step as text only
     public static CheckResult decode(StepDetail detail, ProblemCode code) {
         Step step = detail.step();
         Finding sent = detail.finding();
@@ -81,7 +81,7 @@ public final class Steps {
         return new CheckResult(step.about(), step.state(), step.text(), findings, step.node());
     }
 
-    /// A side lists its findings in the order of its bad steps.
+    /// Pairs each bad step with its finding: a [PathSide] lists both in the same order.
     public static PathEnd decode(PathSide side) {
         Queue<Finding> findings = new ArrayDeque<>(side.findings());
         List<CheckResult> checks = new ArrayList<>();

@@ -65,8 +65,8 @@ public record AddressTable(NetworkMap map) {
                 known == null ? null : (Long) known.in(prefix));
     }
 
-    /// The number of claimed addresses of the common network: those of blocks, and single addresses
-    /// outside of blocks.
+    /// The number of claimed addresses of the common network: the addresses in blocks, plus the
+    /// single addresses outside any block.
     private long claimed() {
         List<IpPrefix> all = new ArrayList<>(map.blocks(map.own()));
         map.peers().forEach(peer -> all.addAll(map.blocks(peer.record())));

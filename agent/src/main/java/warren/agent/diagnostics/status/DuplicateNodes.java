@@ -20,8 +20,8 @@ public final class DuplicateNodes {
 
     private DuplicateNodes() {}
 
-    /// Names used by more than one node. Harmless: ids identify nodes. A dead node does not count:
-    /// it has a finding of its own, and cannot be renamed.
+    /// Names used by more than one node. Duplicates are harmless, because IDs identify nodes. A
+    /// dead node does not count: it has a finding of its own, and cannot be renamed.
     public static List<Finding> sameName(MembersView view) {
         Map<String, List<NodeId>> byName = new TreeMap<>();
         byName.computeIfAbsent(view.own().name(), _ -> new ArrayList<>()).add(view.own().id());

@@ -27,8 +27,8 @@ import warren.cluster.node.NodeId;
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
 /// this. Thread-safe.
 public final class HealthAssessor {
-    /// How many silent peers are tested and named: the latest, so that long-dead members hide no
-    /// new fault.
+    /// How many silent peers are tested and named. The peers that fell silent last are chosen, so
+    /// that long-dead members cannot hide a new fault.
     private static final int TESTED = 4;
 
     /// A test takes over a second, so its result is reused for a tenth of the time that the peer
@@ -41,7 +41,7 @@ public final class HealthAssessor {
     private final GossipLoop gossip;
     private final LiveMap map;
     private final PathLoop paths;
-    private final HostChecks local;
+    private final HostChecks hostChecks;
     private final PeerTester tester;
     private final Map<NodeId, PeerEvidence> results = new ConcurrentHashMap<>();
 
@@ -51,12 +51,12 @@ public final class HealthAssessor {
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    public HealthAssessor(NodeCore core, PathLoop paths, HostChecks local, PeerTester tester) {
+    public HealthAssessor(NodeCore core, PathLoop paths, HostChecks hostChecks, PeerTester tester) {
         this.host = core.host();
         this.gossip = core.gossip();
         this.map = core.map();
         this.paths = paths;
-        this.local = local;
+        this.hostChecks = hostChecks;
         this.tester = tester;
     }
 
@@ -106,12 +106,12 @@ public final class HealthAssessor {
     }
 
     private HealthReport report(Connections connections, List<PeerEvidence> tested) {
-        List<EntryFailure> failures = local.entryFailures().get();
+        List<EntryFailure> failures = hostChecks.entryFailures().get();
         return HealthReport.of(
-                local.results(), connections, tested, relayed(connections), failures);
+                hostChecks.results(), connections, tested, relayed(connections), failures);
     }
 
-    /// Selects the peers to test, and discards the results of all others.
+    /// Selects the peers to test, and discards the results of all other peers.
     private List<SilentPeer> select(Connections connections) {
         List<SilentPeer> named = connections.silent().reversed().stream().limit(TESTED).toList();
         results.keySet().retainAll(named.stream().map(SilentPeer::id).toList());
@@ -154,11 +154,11 @@ public final class HealthAssessor {
         }
         Connections connections = connections();
         return HealthReport.of(
-                local.results(),
+                hostChecks.results(),
                 new Connections(connections.count(), List.of()),
                 Stream.ofNullable(peer).toList(),
                 relayed(connections),
-                local.entryFailures().get());
+                hostChecks.entryFailures().get());
     }
 
     private List<String> relayed(Connections connections) {
@@ -204,7 +204,7 @@ public final class HealthAssessor {
                 .after(answered);
     }
 
-    /// A selected relay is not enough: it is also tried when no path works at all.
+    /// Requires a working session through the relay: a relay is also selected when no path works.
     private boolean isRelayed(NodeId peer) {
         SelectedPath path = map.get().path(peer);
         return path != null

@@ -19,7 +19,7 @@ import warren.control.Finding;
 /// Thread-safe.
 public record HostChecks(
         Host host, LiveMap map, Registry registry, Supplier<List<EntryFailure>> entryFailures) {
-    /// Claims no more than the counters show: they do not cover the ports for joins and relays.
+    /// This text is narrow because the drop counters do not cover the join and relay ports.
     public static final String NO_DROPS =
             "no recent drops of tunnel or container traffic were counted";
 

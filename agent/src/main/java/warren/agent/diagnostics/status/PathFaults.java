@@ -20,7 +20,7 @@ public final class PathFaults {
 
     private PathFaults() {}
 
-    /// @param silence says which peer has not answered
+    /// @param silence the start of the message, which says which peer has not answered
     /// @param alternative further advice, or empty
     static Finding filtered(String silence, String alternative) {
         return ProblemCode.TUNNEL_FILTERED.of(

@@ -89,8 +89,8 @@ record PeerCause(
                 || (finding.node() != null && ProblemCode.ROUTE_CONFLICT.matches(finding));
     }
 
-    /// The evidence is a signed record of a node that is alive. The peer may still be elsewhere and
-    /// switched off, so `forget` is not offered as a command to run unread.
+    /// Reports that a live node's signed record now has the peer's address. The peer may have moved
+    /// and be switched off, so `forget` is only mentioned, not offered as the finding's command.
     private Optional<Finding> replaced() {
         NodeRecord successor = peer.successor();
         if (successor == null || peer.isRunning()) {
@@ -131,7 +131,7 @@ record PeerCause(
                 : Optional.ofNullable(peer.route()).map(this::preferLocal);
     }
 
-    /// Avoids reporting one problem twice.
+    /// Returns the local finding with the same code, if any, so that a problem is reported once.
     private Finding preferLocal(Finding finding) {
         return local.stream()
                 .filter(each -> each.code().equals(finding.code()))

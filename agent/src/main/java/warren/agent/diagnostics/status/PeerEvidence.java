@@ -13,15 +13,15 @@ import warren.control.Finding;
 /// The result of testing the path to a peer.
 ///
 /// @param handle identifies the peer in a command
-/// @param port the UDP port of its tunnel
-/// @param route what is wrong with this host's routes to it; null if nothing is
-/// @param secrets what join exchanges showed about its cluster secrets; null if no mismatch
-/// @param unresolved the host names among its endpoints for which this host gets no address
-/// @param silentRelays the names of its relays if this node reaches none of them; otherwise empty
-/// @param successor the node, possibly this one, that now advertises its endpoints; null if none
-///     does
-/// @param remote what its agent reports, asked directly or through another member; null if it could
-///     not be asked
+/// @param port the UDP port of the peer's tunnel
+/// @param route what is wrong with this host's routes to the peer; null if nothing is
+/// @param secrets what join exchanges showed about the peer's secrets; null if no mismatch
+/// @param unresolved the host names among the peer's endpoints that this host cannot resolve
+/// @param silentRelays the names of the peer's relays; empty if this node reaches any of them
+/// @param successor the node that now advertises the peer's endpoints, which may be the local node;
+///     null if there is no such node
+/// @param remote what the peer's agent reports, asked directly or through another member; null if
+///     it could not be asked
 public record PeerEvidence(
         SilentPeer silentPeer,
         Instant tested,
@@ -36,22 +36,22 @@ public record PeerEvidence(
         @Nullable PathEnd remote) {
     /// What a test can establish.
     public enum Fact {
-        /// Its kernel answers a ping through the tunnel.
+        /// The peer's kernel answers a ping through the tunnel.
         PING_REPLY,
-        /// Its agent answers through the tunnel.
+        /// The peer's agent answers through the tunnel.
         AGENT_REPLY,
-        /// Its agent answers a probe on WireGuard's port, outside the tunnel.
+        /// The peer's agent answers a probe on WireGuard's port, outside the tunnel.
         PROBE_REPLY,
-        /// Such a probe was sent and not answered. Relayed paths cannot be probed.
+        /// A probe to WireGuard's port was not answered. Relayed paths cannot be probed.
         PROBE_LOST,
-        /// Its path has failed the periodic check, as [warren.agent.map.TunnelHealth] describes.
+        /// This fact and the next three mirror the path's [warren.agent.map.TunnelHealth].
         ECHOES_DROPPED,
         FILTERED,
         SMALL_ONLY,
         LOSSY,
         JOIN_PORT_OPEN,
         JOIN_PORT_REFUSED,
-        /// Its WireGuard packets still arrive here, long after it stopped answering.
+        /// The peer's WireGuard packets still arrive here, long after the peer stopped answering.
         STILL_SENDING,
         /// The path is a WebSocket connection from end to end.
         OVER_WEBSOCKET,
@@ -61,7 +61,7 @@ public record PeerEvidence(
         NO_ENTRY_POINT,
         /// See [EntryPointCause#needsEntryPoint].
         NEEDS_ENTRY_POINT,
-        /// Its record names none of this node's secrets.
+        /// The peer's record names none of this node's secrets.
         NO_COMMON_SECRET
     }
 

@@ -16,7 +16,7 @@ import warren.control.api.PathInfo;
 
 /// One peer and the path that carries its traffic now. Immutable.
 ///
-/// @param path null if none does
+/// @param path null if no path carries the peer's traffic
 public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath path) {
     static PeerSummary of(NetworkMap map, Member member, Contact contact, Instant now) {
         SelectedPath selected =

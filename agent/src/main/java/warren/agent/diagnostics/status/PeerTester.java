@@ -53,7 +53,7 @@ import warren.net.IpAddress;
 
 /// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
 public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort) {
-    /// A peer that answers within this time skips the other tests.
+    /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);
 
     /// How many members are asked to forward a request.
@@ -140,8 +140,8 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                         Set.of(Fact.PROBE_REPLY, Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED))) {
             route = detour;
         }
-        PathEnd side = direct.value();
-        if (side != null) {
+        PathEnd remote = direct.value();
+        if (remote != null) {
             facts.add(Fact.AGENT_REPLY);
         }
         List<HostPort> endpoints = peer.record().content().endpoints();
@@ -157,7 +157,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                 List.copyOf(unresolved),
                 silentRelays(peer),
                 shared.successor(),
-                side == null ? forwarded.value() : side);
+                remote == null ? forwarded.value() : remote);
     }
 
     private List<String> silentRelays(Member peer) {
@@ -231,7 +231,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         if (!core.map().get().view().hasEntryPoint()) {
             facts.add(Fact.NO_ENTRY_POINT);
         }
-        // A node behind NAT advertises a private address first, and then the NAT's.
+        // A node behind NAT advertises a private address first, and then the NAT's address.
         if (core.map().get().paths().nat() != null
                 && peer.content().endpoints().stream()
                         .limit(1)

@@ -36,7 +36,8 @@ public final class RestrictedNetworks {
     }
 
     /// Whether the peer's own network may block the connection. Earlier releases do not say so in
-    /// their response. A node behind NAT advertises relays, and the NAT's address after its own.
+    /// their response. A node behind NAT advertises relays, and lists the NAT's address after its
+    /// own address.
     public static boolean isRestricted(NetworkMap map, Member peer) {
         SelectedPath path = map.path(peer.id());
         return path == null || path.isIndirect() || isBehindNat(peer.record().content());

@@ -17,10 +17,10 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.Finding;
 
-/// Keeps the result of [RouteChecks] until the kernel reports a change, because they read several
-/// routes per member. Thread-safe.
+/// Keeps the result of [RouteChecks] until the kernel reports a change, because those checks read
+/// several routes per member. Thread-safe.
 public final class RouteHealth implements Feature {
-    /// In case an event is lost.
+    /// The checks also run again after this time, in case a kernel event was lost.
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Host host;

@@ -7,7 +7,7 @@ import warren.cluster.node.NodeId;
 
 /// A peer to test.
 ///
-/// @param since when it stopped answering; the present time if that is not known
+/// @param since when the peer stopped answering; the present time if that is not known
 public record SilentPeer(Member member, Instant since) {
     NodeId id() {
         return member.id();

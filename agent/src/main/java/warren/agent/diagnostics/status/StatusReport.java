@@ -44,8 +44,8 @@ public record StatusReport(
         NodeCore core, PathLoop paths, SecretRotator secretRotator, Loop.Task refresh) {
     private static final Logger LOG = System.getLogger(StatusReport.class.getName());
 
-    /// How long `warren peers` still shows a node that left, so that operators can check that it
-    /// did.
+    /// How long `warren peers` still shows a node that left, so that operators can confirm the
+    /// departure.
     private static final long LEFT_SHOWN_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     public Membership membership() {
@@ -144,7 +144,7 @@ public record StatusReport(
                 .toList();
     }
 
-    /// The same peers with counters up to five seconds old. Waits for no loop.
+    /// The peers that [#peers] lists, with counters up to five seconds old. Waits for no loop.
     public List<PeerSummary> recentPeers() {
         return summaries(paths::contact);
     }

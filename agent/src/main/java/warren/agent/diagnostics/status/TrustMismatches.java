@@ -19,7 +19,7 @@ import warren.cluster.node.NodeContent;
 import warren.control.Finding;
 import warren.net.IpPrefix;
 
-/// Finds nodes that meant to trust the same LAN as this one, but configured a different subnet.
+/// Finds nodes that meant to trust the same LAN as this node, but configured a different subnet.
 /// Pure.
 public final class TrustMismatches {
     private TrustMismatches() {}
@@ -39,8 +39,8 @@ public final class TrustMismatches {
         return SharedSubnets.addresses(node.endpoints()).stream().anyMatch(subnet::contains);
     }
 
-    /// The peers on trusted subnets that VXLAN does not reach, unless this host's firewall is the
-    /// cause.
+    /// Reports the peers on trusted subnets that VXLAN does not reach; null if there are none, or
+    /// if this host's firewall is the cause.
     public static @Nullable Finding vxlanBlocked(NetworkMap map, PacketFilter filter) {
         String names =
                 map.peers().stream()
@@ -62,7 +62,7 @@ public final class TrustMismatches {
         return path != null && path.vxlanBlocked();
     }
 
-    /// One finding for each pair of overlapping subnets, naming the peers that trust the second.
+    /// One finding for each overlap between a subnet trusted here and a subnet that peers trust.
     /// Peers that also share a subnet with this node are skipped.
     public static List<Finding> findings(MembersView view) {
         List<IpPrefix> own = view.own().content().trusted();

@@ -7,7 +7,7 @@ import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
 /// Interprets drops at the tunnel's port while peers answer. The counters do not tell whose packets
-/// were dropped, and a firewall may rightly drop those of other hosts.
+/// were dropped, and a firewall may rightly drop packets from hosts outside the cluster.
 public final class TunnelDrops {
     private static final int NAMED = 4;
 

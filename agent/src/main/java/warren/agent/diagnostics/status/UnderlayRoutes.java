@@ -21,7 +21,7 @@ final class UnderlayRoutes {
     /// Returns null if there is a route, or if no address is known.
     ///
     /// @param advertised the endpoints in the peer's record
-    /// @param selected adds the addresses of its host names, or of its relay
+    /// @param selected the peer's path, which adds resolved host names or the relay's address
     static @Nullable Finding problem(
             Kernel kernel, String peer, List<HostPort> advertised, @Nullable SelectedPath selected)
             throws IOException {

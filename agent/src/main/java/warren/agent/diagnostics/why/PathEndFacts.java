@@ -24,14 +24,14 @@ record PathEndFacts(
         List<RouteLookup> routes,
         List<ContainerState> containers,
         List<DeviceChecks.State> devices) {
-    /// The result travels in one datagram.
+    /// Limits the findings so that the response fits in one datagram.
     private static final int MAX_FINDINGS = 4;
 
     /// A container as its own node sees it.
     ///
-    /// @param up whether its interface exists and is up
-    /// @param answers whether it answers a ping from its own node
-    /// @param cause why it does not answer; null if it does, or if that is unknown
+    /// @param up whether the container's interface exists and is up
+    /// @param answers whether the container answers a ping from its own node
+    /// @param cause why the container is silent; null if it answers, or if the cause is unknown
     record ContainerState(
             String name,
             String address,
@@ -64,7 +64,7 @@ record PathEndFacts(
     }
 
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
-    /// and wrong routes silence containers, so only the first of these is reported.
+    /// and wrong routes silence containers, so only the first problem in that chain is reported.
     private List<Finding> findings() {
         List<Finding> found =
                 new ArrayList<>(

@@ -37,14 +37,14 @@ import warren.net.IpAddress;
 /// Checks this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
 /// each silent container.
 public record PathEndInspector(
-        Host host, LiveMap map, PathLoop paths, HostChecks health, DeviceChecks devices) {
-    /// A container on this machine answers in far less.
+        Host host, LiveMap map, PathLoop paths, HostChecks hostChecks, DeviceChecks devices) {
+    /// A container on this machine answers a ping in far less time than this.
     private static final Duration CONTAINER_TIMEOUT = Duration.ofMillis(400);
 
     /// @param peer the node at the other end; null if both ends are on this node
     /// @param target the container or device at the far end of the path; null for a node
     public PathEnd check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
-        return check(peer, null, target, CheckResult.findingsOf(health.results()));
+        return check(peer, null, target, CheckResult.findingsOf(hostChecks.results()));
     }
 
     PathEnd check(
@@ -65,7 +65,7 @@ public record PathEndInspector(
             }
             for (IpAddress address : addresses) {
                 if (isHost(address)) {
-                    continue; // the kernel answers for it
+                    continue; // the kernel answers for this node's own address
                 }
                 Device device = map.get().device(address);
                 if (device != null) {
@@ -107,7 +107,7 @@ public record PathEndInspector(
                                 nat.symmetric() ? " that maps a different port for each peer" : "");
     }
 
-    /// The link through which a local container, or one on the peer, should be routed.
+    /// The link through which a local container, or a container on the peer, should be routed.
     private String link(@Nullable Container container, @Nullable Member peer) {
         if (container != null) {
             return container.hostInterface();

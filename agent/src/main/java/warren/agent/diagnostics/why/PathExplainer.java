@@ -128,7 +128,7 @@ public record PathExplainer(
                 "run `warren why CONTAINER " + target + "`");
     }
 
-    /// @param container its IPv4 address, or its IPv6 address, which ends with the same bits
+    /// @param container a container's address; its IPv6 address ends with its IPv4 address
     private ContainerNetwork network(IpAddress container) {
         return map.get().cluster().network().around(IpAddress.v4((int) container.low()));
     }
@@ -148,24 +148,27 @@ public record PathExplainer(
                 && !inspector.isHost(target)) {
             return bad("container", PathVerdict.missing(here, target.toString()));
         }
-        HealthReport assessment = health.assessWith(null);
-        List<Finding> local = assessment.findings();
-        PathEnd side = inspector.check(null, source, target, onLocalPath(local, source, target));
-        List<CheckResult> steps = new ArrayList<>(side.checks());
-        if (!assessment.tolerated().isEmpty()) {
-            // Drops at the tunnel's port are not on this path, but they contradict the step.
+        HealthReport healthReport = health.assessWith(null);
+        List<Finding> local = healthReport.findings();
+        PathEnd ownEnd = inspector.check(null, source, target, onLocalPath(local, source, target));
+        List<CheckResult> steps = new ArrayList<>(ownEnd.checks());
+        if (!healthReport.tolerated().isEmpty()) {
+            // Drops at the tunnel's port are not on this path, but "no drops" would be false.
             steps.removeIf(step -> step.about().equals("firewall") && !step.isBad());
         }
-        if (source == null && target != null && side.findings().isEmpty() && ignoresNode(target)) {
+        if (source == null
+                && target != null
+                && ownEnd.findings().isEmpty()
+                && ignoresNode(target)) {
             return bad("network", closedToNodes(target));
         }
         String fine = target == null ? here + " is this node" : target + " answers on " + here;
-        boolean good = side.findings().isEmpty();
+        boolean good = ownEnd.findings().isEmpty();
         return new Explanation(
                 good,
-                good ? fine : side.findings().getFirst().on(here).line(),
+                good ? fine : ownEnd.findings().getFirst().on(here).line(),
                 Steps.of(here, steps),
-                Stream.concat(side.findings().stream(), local.stream()).distinct().toList());
+                Stream.concat(ownEnd.findings().stream(), local.stream()).distinct().toList());
     }
 
     /// Omits the problems that cannot affect traffic to a container on this node. A device's
@@ -215,10 +218,10 @@ public record PathExplainer(
                 isTrue(large)
                         || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
                                 && client.echoes(peer, size, REQUEST_TIMEOUT));
-        HealthReport assessment = health.assessWith(evidence);
-        List<Finding> local = new ArrayList<>(CheckResult.findingsOf(assessment.local()));
-        local.addAll(assessment.tolerated());
-        PathEnd side = inspector.check(peer, source, target, local);
+        HealthReport healthReport = health.assessWith(evidence);
+        List<Finding> local = new ArrayList<>(CheckResult.findingsOf(healthReport.local()));
+        local.addAll(healthReport.tolerated());
+        PathEnd ownEnd = inspector.check(peer, source, target, local);
         PeerSummary summary = report.peer(peer);
         PathVerdict.Path path =
                 new PathVerdict.Path(
@@ -230,14 +233,19 @@ public record PathExplainer(
                         admitted == Step.State.GOOD || (pings && reached),
                         details(peer, summary));
         Explanation result =
-                new PathVerdict(side, evidence, assessment, Objects.toString(target, null), path)
+                new PathVerdict(
+                                ownEnd,
+                                evidence,
+                                healthReport,
+                                Objects.toString(target, null),
+                                path)
                         .explain();
         return source != null && map.get().device(source) != null
-                ? requireConnected(result, side)
+                ? requireConnected(result, ownEnd)
                 : result;
     }
 
-    /// Whether the target is meant to answer a ping. If not, its own node's checks have to suffice.
+    /// Whether the target is meant to answer a ping. If not, only the target's node can test it.
     private Step.State admitsPing(@Nullable IpAddress source, Member peer, IpAddress target)
             throws IOException {
         boolean fromNode = sender(source) == null;
@@ -249,7 +257,7 @@ public record PathExplainer(
         return rule == null ? Step.State.GOOD : rule.state();
     }
 
-    /// No test starts on a device, so a path from it works only if its gateway finds no problem.
+    /// Tests cannot run on a device, so its path counts as good only if its gateway finds no fault.
     private static Explanation requireConnected(Explanation fromGateway, PathEnd gateway) {
         if (gateway.findings().isEmpty()) {
             return fromGateway;
@@ -258,12 +266,12 @@ public record PathExplainer(
         return new Explanation(false, verdict, fromGateway.steps(), fromGateway.findings());
     }
 
-    /// Whether the other side has the container, and finds no fault.
+    /// Whether the other end has the container, and finds no fault.
     private static boolean isFound(@Nullable PathEnd other) {
         return other != null && other.findings().isEmpty() && other.hasTarget();
     }
 
-    /// Only packets from the source container itself pass this host's forwarding rules.
+    /// Pings from inside the source container, whose packets traverse this host's forwarding rules.
     private boolean reaches(@Nullable IpAddress source, IpAddress target) {
         Container from = sender(source);
         return from == null
@@ -271,7 +279,7 @@ public record PathExplainer(
                 : host.testInside(from.namespacePath(), () -> reaches(target));
     }
 
-    /// Null if this node has to send the test packets itself, as for a device.
+    /// The container that sends the test packets; null if this node sends them, as for a device.
     private @Nullable Container sender(@Nullable IpAddress source) {
         return source == null ? null : map.get().container(source);
     }

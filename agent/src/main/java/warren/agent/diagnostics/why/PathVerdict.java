@@ -22,20 +22,20 @@ import warren.control.Finding;
 import warren.net.IpAddress;
 
 /// Explains the path to a peer, or to a container there. [HealthReport] says why the peer does not
-/// answer; this adds the path MTU and the container. Pure.
+/// answer; this record adds the tests of the path MTU and of the container. Pure.
 ///
 /// @param own this node's end
 /// @param target the container's address; null if the node itself is meant
 public record PathVerdict(
         PathEnd own, PeerEvidence peer, HealthReport health, @Nullable String target, Path path) {
-    /// Clocks that are set by NTP, or carefully by hand, differ by less.
+    /// Clocks that are set by NTP, or carefully by hand, differ by less than this.
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
     /// @param selected null if no path carries traffic
     /// @param text the path as `warren peers` shows it
     /// @param large whether packets of `mtu` bytes pass
-    /// @param container whether the target answers; true if there is none
-    /// @param pinged false if only the target's own node could test it
+    /// @param container whether the target answers; true if there is no target
+    /// @param pinged false if only the target's own node could test the target
     /// @param details informational steps
     record Path(
             @Nullable SelectedPath selected,
@@ -92,7 +92,7 @@ public record PathVerdict(
                 + (onPath.isEmpty() ? "" : ". But " + sentence(onPath.getFirst()));
     }
 
-    /// Whether the tunnel works, but only the target's silent agent could check the rest.
+    /// Whether the tunnel works, but only the target's silent agent could check the target.
     private boolean isUntested() {
         return target != null && !path.pinged && peer.isConnected() && peer.remote() == null;
     }
@@ -163,13 +163,13 @@ public record PathVerdict(
     /// only if they explain a silent peer.
     ///
     /// @param other the name of the node at the other end
-    private List<CheckResult> steps(PathEnd side, String other) {
+    private List<CheckResult> steps(PathEnd end, String other) {
         Finding silence = health.causes().get(peer.id());
-        List<CheckResult> steps = new ArrayList<>(side.checks());
+        List<CheckResult> steps = new ArrayList<>(end.checks());
         if (silence != null && ProblemCode.FIREWALL_DROPS_TUNNEL.matches(silence)) {
             return steps;
         }
-        for (Finding drops : side.findings()) {
+        for (Finding drops : end.findings()) {
             if (ProblemCode.FIREWALL_DROPS_TUNNEL.matches(drops)) {
                 String text =
                         isRelayed()
@@ -179,14 +179,14 @@ public record PathVerdict(
                         step ->
                                 step.findings().contains(drops)
                                         ? CheckResult.inconclusive(step.about(), text)
-                                                .on(side.node())
+                                                .on(end.node())
                                         : step);
             }
         }
         return steps;
     }
 
-    /// Neither end reports a problem.
+    /// Explains a container that does not answer although neither end reports a problem.
     private Finding containerSilent(String address) {
         PathEnd remote = peer.remote();
         if (remote == null) {
@@ -233,7 +233,7 @@ public record PathVerdict(
         return passed ? CheckResult.passed(about, good) : CheckResult.symptom(about, bad);
     }
 
-    /// Never the cause of an outage: WireGuard only compares a peer's timestamps with each other.
+    /// Clock skew causes no outage: WireGuard only compares a peer's timestamps with each other.
     public static @Nullable Finding skew(String peer, long aheadMillis) {
         Duration skew = Duration.ofMillis(aheadMillis).abs();
         String direction = aheadMillis > 0 ? "ahead of" : "behind";

@@ -43,7 +43,7 @@ public record RuleChecks(
     private static final String PING = Ports.PING.toString();
 
     /// Null if no rule matters: the target is a node or on another network, or no port was given
-    /// and it has no rule.
+    /// and the target has no rule.
     public @Nullable CheckResult check(Target from, Target to, Ports ports) throws IOException {
         NetworkMap now = map.get();
         IpAddress target = to.address() == null ? null : now.ipv4(to.address());
@@ -144,7 +144,7 @@ public record RuleChecks(
                 .toList();
     }
 
-    /// Points out the names that may be misspelt; empty if all match.
+    /// Points out the names that may be misspelt; empty if every name matches a client.
     private String unmatched(AccessRule rule, Container target) {
         List<String> absent =
                 rule.entries().stream()

@@ -42,7 +42,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
     /// One end of a path.
     ///
     /// @param node null for this node
-    /// @param address of a container there; null for the node itself
+    /// @param address the address of a container on that node; null for the node itself
     public record Target(@Nullable Member node, @Nullable IpAddress address) {
         public static final Target LOCAL_NODE = new Target(null, null);
     }
@@ -137,7 +137,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
 
     /// Translates a target into a form that means the same on every node.
     public String portable(String wanted) {
-        Target target = find(wanted); // if not, the other node may know it
+        Target target = find(wanted); // the other node may know a name that is unknown here
         return target == null ? wanted : Objects.toString(target.address(), wanted);
     }
 
@@ -199,7 +199,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
                 || SharedSubnets.addresses(record.content().endpoints()).contains(address);
     }
 
-    /// The node that owns a container's address; null if it is this one.
+    /// The node that owns a container's address; null if the local node owns the address.
     private @Nullable Member owner(IpAddress address) throws RefusedException {
         NetworkMap now = map.get();
         NodeId owner = now.owner(address);
