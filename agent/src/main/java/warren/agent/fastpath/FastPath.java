@@ -121,11 +121,10 @@ public final class FastPath implements AutoCloseable {
     public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {
         Map<Integer, BpfProgram> programs = new HashMap<>();
         present.owned().forEach(link -> programs.put(link, object.program("wr_idle")));
-        hooks.forEach(
-                (link, hook) ->
-                        programs.put(
-                                link,
-                                object.program("wr_" + hook.name().toLowerCase(Locale.ROOT))));
+        for (Map.Entry<Integer, Hook> hook : hooks.entrySet()) {
+            String name = "wr_" + hook.getValue().name().toLowerCase(Locale.ROOT);
+            programs.put(hook.getKey(), object.program(name));
+        }
         Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
         if (marker != null) { // first, so that a replaced program hands over without a gap
             useMarker(marker);
@@ -133,10 +132,8 @@ public final class FastPath implements AutoCloseable {
         present.set(programs);
         if (marker == null) { // last, so that all links start together
             NewLink.Peer peer = new NewLink.Peer(MARKER_PEER, null, null, null);
-            useMarker(
-                    links.linkAdd(
-                            new NewLink.Veth(
-                                    NodeNetwork.FAST_PATH_LINK, NodeNetwork.marked(), peer)));
+            var veth = new NewLink.Veth(NodeNetwork.FAST_PATH_LINK, NodeNetwork.marked(), peer);
+            useMarker(links.linkAdd(veth));
         }
     }
 

@@ -61,9 +61,7 @@ public record TrackedConnections(List<IpPrefix> overlay) {
 
     private boolean isInside(Connection connection) {
         return overlay.stream()
-                .anyMatch(
-                        it ->
-                                it.contains(connection.initiator())
-                                        && it.contains(connection.responder()));
+                .filter(prefix -> prefix.contains(connection.initiator()))
+                .anyMatch(prefix -> prefix.contains(connection.responder()));
     }
 }

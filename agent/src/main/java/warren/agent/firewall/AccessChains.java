@@ -71,10 +71,9 @@ final class AccessChains {
     /// Add it before the rules that accept packets to Warren's interfaces.
     void addQuarantine() {
         if (!filters.quarantined().isEmpty()) {
-            nodeLinks.forEach(
-                    link ->
-                            script.add(
-                                    Hook.POSTROUTING, "oifname " + link + " jump wr_quarantine"));
+            for (String link : nodeLinks) {
+                script.add(Hook.POSTROUTING, "oifname " + link + " jump wr_quarantine");
+            }
             dropSources("wr_quarantine", filters.quarantined());
         }
     }
@@ -130,15 +129,9 @@ final class AccessChains {
                     if (permit.protocols().isEmpty()) {
                         pairs.add(pair);
                     }
-                    permit.protocols()
-                            .forEach(
-                                    it ->
-                                            ports.add(
-                                                    pair
-                                                            + " . "
-                                                            + it
-                                                            + " . "
-                                                            + permit.firstPort()));
+                    for (String protocol : permit.protocols()) {
+                        ports.add(pair + " . " + protocol + " . " + permit.firstPort());
+                    }
                 }
             }
         }

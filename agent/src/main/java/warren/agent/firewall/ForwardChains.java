@@ -22,7 +22,7 @@ final class ForwardChains {
         try (Nftables nftables = Nftables.open()) {
             for (NftChain chain : nftables.chains()) {
                 if ("forward".equals(chain.filterHook()) && filtersContainers(nftables, chain)) {
-                    found.add(chain.family() + " " + chain.table() + " " + chain.name());
+                    found.add(FirewallCommands.name(chain));
                 }
             }
         }

@@ -69,10 +69,8 @@ public record NftRuleset(
                 if (prefix.contains(source)) {
                     rest.remove(prefix);
                     for (int length = prefix.length() + 1; length <= 32; length++) {
-                        rest.add(
-                                new IpPrefix(
-                                        IpAddress.v4((int) source.low() ^ (1 << (32 - length))),
-                                        length));
+                        int sibling = (int) source.low() ^ (1 << (32 - length));
+                        rest.add(new IpPrefix(IpAddress.v4(sibling), length));
                     }
                 }
             }

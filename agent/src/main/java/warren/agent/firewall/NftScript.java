@@ -98,11 +98,8 @@ final class NftScript {
             } else {
                 String branch = root + (from / size);
                 add(root, field + " <= " + part.getLast() + " goto " + branch);
-                search(
-                        branch,
-                        field,
-                        part.stream().collect(Collectors.toMap(it -> it, chains::get)),
-                        otherwise);
+                var subtree = part.stream().collect(Collectors.toMap(it -> it, chains::get));
+                search(branch, field, subtree, otherwise);
             }
         }
         add(root, otherwise);

@@ -15,10 +15,8 @@ final class ShortcutRules {
 
     /// Add it after the rules for Warren's own interfaces.
     static void addPrerouting(NftScript script) {
-        add(
-                script,
-                Hook.PREROUTING,
-                "ip saddr != $overlay4 ip daddr != $overlay4 ip daddr != $gateway");
+        String underlay = "ip saddr != $overlay4 ip daddr != $overlay4 ip daddr != $gateway";
+        add(script, Hook.PREROUTING, underlay);
     }
 
     static void addPostrouting(NftScript script) {
@@ -27,14 +25,11 @@ final class ShortcutRules {
 
     /// Add them after the counters of underlay packets.
     static void addInput(NftScript script) {
-        add(
-                script,
-                Hook.EARLY_INPUT,
-                "ip daddr != $overlay4 ip daddr != $gateway iifname != $containers");
-        add(
-                script,
-                Hook.LATE_INPUT,
-                "udp dport > %d %s".formatted(CounterPair.LAST_PORT, ProbeRules.NO_PROBE));
+        String underlay = "ip daddr != $overlay4 ip daddr != $gateway iifname != $containers";
+        add(script, Hook.EARLY_INPUT, underlay);
+        String uncounted =
+                "udp dport > %d %s".formatted(CounterPair.LAST_PORT, ProbeRules.NO_PROBE);
+        add(script, Hook.LATE_INPUT, uncounted);
     }
 
     private static void add(NftScript script, Hook hook, String match) {

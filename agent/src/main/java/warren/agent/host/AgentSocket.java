@@ -18,12 +18,9 @@ public final class AgentSocket implements AutoCloseable {
 
     /// @param own this node's address
     public AgentSocket(Host host, IpAddress own) {
-        this.socket =
-                new OverlaySocket(
-                        host,
-                        own,
-                        PORT,
-                        (from, bytes) -> receivers.forEach(it -> it.onDatagram(from, bytes)));
+        GossipSocket.Receiver toAll =
+                (from, bytes) -> receivers.forEach(it -> it.onDatagram(from, bytes));
+        this.socket = new OverlaySocket(host, own, PORT, toAll);
         this.loop = host.loop("agent-socket", this::bind);
     }
 

@@ -94,12 +94,8 @@ final class JoinListener implements Closeable {
             return server;
         } catch (IOException e) {
             server.close();
-            throw new IOException(
-                    "cannot listen for joins on TCP "
-                            + port
-                            + ": "
-                            + PortHolder.TCP.explain(e, port),
-                    e);
+            String reason = PortHolder.TCP.explain(e, port);
+            throw new IOException("cannot listen for joins on TCP " + port + ": " + reason, e);
         }
     }
 

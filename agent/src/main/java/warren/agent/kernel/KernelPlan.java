@@ -201,13 +201,8 @@ public final class KernelPlan {
             @Nullable IpAddress source,
             int mtu) {
         static RouteValue of(Route route) {
-            boolean unicast = route.type() == Route.Type.UNICAST;
-            return new RouteValue(
-                    route.type(),
-                    route.gateway(),
-                    unicast ? route.link() : 0,
-                    route.source(),
-                    route.mtu());
+            int link = route.type() == Route.Type.UNICAST ? route.link() : 0;
+            return new RouteValue(route.type(), route.gateway(), link, route.source(), route.mtu());
         }
     }
 }

@@ -26,13 +26,10 @@ public final class PolicyRules {
     public static List<Change> changes(List<IpPrefix> prefixes, List<RuleEntry> actual) {
         List<RuleEntry> wanted =
                 prefixes.stream().flatMap(prefix -> ruleFor(prefix, actual).stream()).toList();
+        Stream<RuleEntry> missing = wanted.stream().filter(it -> !actual.contains(it));
+        Stream<RuleEntry> stale = actual.stream().filter(it -> isOurs(it) && !wanted.contains(it));
         return Stream.<Change>concat(
-                        wanted.stream()
-                                .filter(rule -> !actual.contains(rule))
-                                .map(Change.AddRule::new),
-                        actual.stream()
-                                .filter(rule -> isOurs(rule) && !wanted.contains(rule))
-                                .map(Change.DeleteRule::new))
+                        missing.map(Change.AddRule::new), stale.map(Change.DeleteRule::new))
                 .toList();
     }
 
@@ -66,12 +63,8 @@ public final class PolicyRules {
     }
 
     private static RuleEntry lookupMain(IpPrefix prefix, int priority) {
-        Rule rule =
-                new Rule(
-                        Family.of(prefix),
-                        priority,
-                        Rule.Action.LOOKUP,
-                        RtnetlinkConstants.RT_TABLE_MAIN);
+        int table = RtnetlinkConstants.RT_TABLE_MAIN;
+        Rule rule = new Rule(Family.of(prefix), priority, Rule.Action.LOOKUP, table);
         return new RuleEntry(rule, prefix, RtnetlinkConstants.RTPROT_WARREN);
     }
 }

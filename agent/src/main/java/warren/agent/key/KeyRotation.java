@@ -275,10 +275,9 @@ public final class KeyRotation {
     /// Makes the record match the keys in memory, also after a failed step.
     private void publish() throws IOException {
         NodeRecord own = gossip.view().own();
-        WireguardKeys keys =
-                new WireguardKeys(
-                        age.key(),
-                        next != null && RecordBudget.fitsNextKey(own.content()) ? next.key : null);
+        PublicKey nextKey =
+                next != null && RecordBudget.fitsNextKey(own.content()) ? next.key : null;
+        WireguardKeys keys = new WireguardKeys(age.key(), nextKey);
         if (!keys.equals(own.wireguardKeys())) {
             gossip.publishKeys(keys);
         }

@@ -29,8 +29,8 @@ final class RotationBlockers {
     /// Why the next key cannot be announced; null if it can.
     static @Nullable String beforeAnnouncing(MembersView view, List<PendingPeer> pending) {
         List<String> older = new ArrayList<>();
-        for (Member each : view.members()) {
-            if (each.state().isListed() && !each.record().supports(Capability.KEY_ROTATION)) {
+        for (Member each : view.listed()) {
+            if (!each.record().supports(Capability.KEY_ROTATION)) {
                 older.add(each.record().name());
             }
         }

@@ -59,7 +59,7 @@ public final class NetworkMap {
                 new Index(
                         view,
                         all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
-                        all.stream().filter(it -> it.state().isListed()).toList(),
+                        view.listed(),
                         AddressOwners.of(cluster.network(), own.id(), own.content().claims(), all));
         return new NetworkMap(cluster, index, paths, local);
     }

@@ -56,11 +56,9 @@ public final class PendingPeerDialer {
     }
 
     private Finding describe(PendingPeer peer) {
+        String state = failures.getOrDefault(peer.id(), "has not connected since the upgrade");
         return ProblemCode.MIGRATION_PENDING.of(
-                "waiting for node "
-                        + peer.name()
-                        + ", which "
-                        + failures.getOrDefault(peer.id(), "has not connected since the upgrade"),
+                "waiting for node " + peer.name() + ", which " + state,
                 "if it is gone for good, run `warren evict " + peer.id() + "`");
     }
 

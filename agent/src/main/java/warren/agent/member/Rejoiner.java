@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.host.Loop;
 import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
@@ -162,12 +163,8 @@ public final class Rejoiner {
         }
     }
 
-    private interface Exchange {
-        void run() throws IOException;
-    }
-
     /// Runs an exchange on its own thread, since resolving names may block for a long time.
-    private void start(String name, Exchange exchange, Runnable end) {
+    private void start(String name, Loop.Task exchange, Runnable end) {
         host.start(
                 name,
                 () -> {
@@ -214,7 +211,7 @@ public final class Rejoiner {
         return e.reason() == JoinFailure.EVICTED || e.reason() == JoinFailure.OUTDATED;
     }
 
-    private JoinDialer.Welcome accept(JoinDialer.Welcome welcome) throws IOException {
+    private void accept(JoinDialer.Welcome welcome) throws IOException {
         refusals.acceptedBy(welcome.joined().responder().id());
         LOG.log(
                 Level.INFO,
@@ -222,7 +219,6 @@ public final class Rejoiner {
                 welcome.joined().responder().name(),
                 Integer.toString(welcome.joined().nodes().size()));
         handler.welcome(welcome);
-        return welcome;
     }
 
     /// Tries the secrets in order, since a member may still use an older one.

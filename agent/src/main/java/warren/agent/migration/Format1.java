@@ -81,9 +81,8 @@ final class Format1 {
             NodeId id = entry.id();
             int lastSecret = entry.u32();
             entry.slice(IdentityKey.LENGTH);
-            String name =
-                    new String(
-                            entry.take(entry.remaining() - IdentityKey.SIGNATURE_LENGTH), US_ASCII);
+            int nameLength = entry.remaining() - IdentityKey.SIGNATURE_LENGTH;
+            String name = new String(entry.take(nameLength), US_ASCII);
             require(NodeContent.isName(name), "evictions file");
             all.add(new Evicted(id, name, lastSecret));
         }

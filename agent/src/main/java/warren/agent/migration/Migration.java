@@ -212,11 +212,7 @@ public final class Migration {
     }
 
     private IOException unusable(String name, @Nullable String reason) {
-        return new IOException(
-                "cannot migrate "
-                        + directory.path(name)
-                        + ": "
-                        + reason
-                        + "; restore it and the agent resumes automatically");
+        String cause = "cannot migrate " + directory.path(name) + ": " + reason;
+        return new IOException(cause + "; restore it and the agent resumes automatically");
     }
 }

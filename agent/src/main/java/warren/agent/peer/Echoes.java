@@ -60,10 +60,8 @@ final class Echoes implements EchoOutbox {
             return List.of();
         }
         try {
-            IpAddress ipv4 =
-                    IpAddress.parse(
-                            Message.read(ContainerStatus.class, DiagnosticDatagram.json(response))
-                                    .address());
+            var status = Message.read(ContainerStatus.class, DiagnosticDatagram.json(response));
+            IpAddress ipv4 = IpAddress.parse(status.address());
             return ipv4.isV4() ? List.of(ipv4, NodeAddress.container(cluster, ipv4)) : List.of();
         } catch (MalformedJsonException | IllegalArgumentException _) {
             return List.of(); // another kind of response, or the peer has no address yet

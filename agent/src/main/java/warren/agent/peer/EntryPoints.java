@@ -138,11 +138,8 @@ final class EntryPoints {
     boolean isUdpFiltered() {
         return entries.values().stream()
                 .map(entry -> entry.peer.path())
-                .anyMatch(
-                        path ->
-                                !path.failed().isEmpty()
-                                        && (path.isOnTrial()
-                                                || PathKind.isConnection(path.kind())));
+                .filter(path -> !path.failed().isEmpty())
+                .anyMatch(path -> path.isOnTrial() || PathKind.isConnection(path.kind()));
     }
 
     /// Notes a probe reply from any peer.
@@ -200,13 +197,8 @@ final class EntryPoints {
     private static boolean isNeededAsRelay(Peer entryPoint, Collection<Peer> peers) {
         return entryPoint.path().kind() == PathKind.RELAY
                 && peers.stream()
-                        .anyMatch(
-                                it ->
-                                        it.endpoints().alive()
-                                                && it.health().health().isFailure()
-                                                && it.endpoints()
-                                                        .relays()
-                                                        .contains(entryPoint.id()));
+                        .filter(it -> it.endpoints().alive() && it.health().health().isFailure())
+                        .anyMatch(it -> it.endpoints().relays().contains(entryPoint.id()));
     }
 
     private void noteFailures(Collection<Peer> peers, long nowNanos) {

@@ -182,11 +182,11 @@ public final class KeyNotices {
             BiConsumer<Endpoint, byte[]> out,
             long nowNanos) {
         Peer peer = byAlias.get(header.sender());
-        KeyNotice notice =
-                peer == null
-                        ? null
-                        : KeyNotice.open(datagram, peer.member.record().identity(), key(peer));
-        if (peer == null || notice == null) {
+        if (peer == null) {
+            return;
+        }
+        KeyNotice notice = KeyNotice.open(datagram, peer.member.record().identity(), key(peer));
+        if (notice == null) {
             return;
         }
         NodeRecord known = peer.member.record();

@@ -251,14 +251,12 @@ final class PathFinder {
 
     /// Sends the probes that are due, and returns when to call again.
     long run(long nowNanos) {
-        relays.dueProbes(nowNanos)
-                .forEach(
-                        (id, at) -> {
-                            Peer relay = peers.get(id);
-                            if (relay != null) { // or it has just left
-                                register(relay, at);
-                            }
-                        });
+        for (Map.Entry<NodeId, Endpoint> due : relays.dueProbes(nowNanos).entrySet()) {
+            Peer relay = peers.get(due.getKey());
+            if (relay != null) { // or it has just left
+                register(relay, due.getValue());
+            }
+        }
         checker.run(peers.values(), nowNanos);
         vxlanChecker.run(peers.values(), nowNanos);
         filterWatch.run(peers.values(), nowNanos);
@@ -381,14 +379,14 @@ final class PathFinder {
     private PathSnapshot describe(long nowNanos) {
         Map<NodeId, PathSnapshot.Path> paths = new HashMap<>();
         peers.forEach((id, peer) -> paths.put(id, peer.describe()));
-        LocalNat nat =
-                LocalNat.of(
-                        peers.values().stream()
-                                .flatMap(it -> Stream.ofNullable(it.summary().outside()))
-                                .toList(),
-                        peers.values().stream().anyMatch(Peer::seesNoNat),
-                        !selector.announced().isEmpty()
-                                || nowNanos - startNanos >= Peer.AWAITED_NANOS);
+        List<Endpoint> seen =
+                peers.values().stream()
+                        .flatMap(it -> Stream.ofNullable(it.summary().outside()))
+                        .toList();
+        boolean denied = peers.values().stream().anyMatch(Peer::seesNoNat);
+        boolean advertised =
+                !selector.announced().isEmpty() || nowNanos - startNanos >= Peer.AWAITED_NANOS;
+        LocalNat nat = LocalNat.of(seen, denied, advertised);
         return new PathSnapshot(paths, selector.announced(), nat);
     }
 

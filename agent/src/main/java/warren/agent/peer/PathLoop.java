@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftRuleset;
@@ -209,11 +208,9 @@ public final class PathLoop {
             key.destroy();
         }
         finder.observe(states, host.instant(), host.nanoTime());
-        contacts =
-                finder.peers().stream()
-                        .collect(
-                                Collectors.toUnmodifiableMap(
-                                        Peer::id, it -> it.path().activity().contact()));
+        Map<NodeId, Contact> observed = new HashMap<>();
+        finder.peers().forEach(it -> observed.put(it.id(), it.path().activity().contact()));
+        contacts = Map.copyOf(observed);
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
             sessionsChanged();
         }
@@ -284,9 +281,8 @@ public final class PathLoop {
                                     ? session.endpoint()
                                     : peer.path().abandoned();
                     if (at != null) {
-                        reply.set(
-                                session.expectReply(
-                                        prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH)));
+                        long counter = prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH);
+                        reply.set(session.expectReply(counter));
                     }
                 });
         return () -> Optional.ofNullable(reply.get()).map(AtomicBoolean::get).orElse(null);

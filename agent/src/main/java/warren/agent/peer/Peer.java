@@ -308,11 +308,9 @@ final class Peer {
 
     SelectedPath selected() {
         if (summary.at != null && PathKind.usesWebSocket(summary.kind)) {
+            boolean toEntryPoint = summary.kind == PathKind.WEBSOCKET;
             return new SelectedPath.WebSocket(
-                    summary.at,
-                    summary.relay,
-                    summary.usefulSize,
-                    summary.kind == PathKind.WEBSOCKET);
+                    summary.at, summary.relay, summary.usefulSize, toEntryPoint);
         }
         if (summary.at != null && summary.relay != null) {
             return new SelectedPath.Relayed(summary.at, summary.relay, summary.usefulSize);

@@ -139,14 +139,8 @@ final class PeerActivity {
                 Objects.equals(handshake, contact.lastHandshake())
                         ? contact.handshakeEndpoint()
                         : at;
-        return new Contact(
-                state,
-                lastReceived,
-                unanswered,
-                initiating,
-                handshake,
-                began,
-                hasFreshSession(now));
+        boolean fresh = hasFreshSession(now);
+        return new Contact(state, lastReceived, unanswered, initiating, handshake, began, fresh);
     }
 
     private boolean hasFreshSession(Instant now) {

@@ -519,10 +519,8 @@ final class PeerPath {
                         : fallbacks.afterSilence(current, activity.silentNanos(nowNanos));
         if (next != null) {
             failed.retriedUrgently(next, nowNanos);
-            choose(
-                    next,
-                    activity.isHandshakeOverdue(nowNanos) && fallbacks.takeHandshake(),
-                    nowNanos);
+            boolean repeat = activity.isHandshakeOverdue(nowNanos) && fallbacks.takeHandshake();
+            choose(next, repeat, nowNanos);
         }
     }
 

@@ -184,11 +184,8 @@ final class Prober implements PathFinder.Outbox {
             if (rounds == BURST) {
                 return nowNanos + GAP_NANOS;
             }
-            List<Probe> requests =
-                    session.requests(
-                            counter,
-                            nowNanos,
-                            session.isTunnelBusy(nowNanos) ? pauseNanos : vxlanPauseNanos);
+            long pause = session.isTunnelBusy(nowNanos) ? pauseNanos : vxlanPauseNanos;
+            List<Probe> requests = session.requests(counter, nowNanos, pause);
             counter += requests.size();
             rounds += requests.isEmpty() ? 0 : 1;
             requests.forEach(it -> socket().send(session.endpoint(), it.seal(session.key())));

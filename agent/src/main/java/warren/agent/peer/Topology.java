@@ -13,7 +13,6 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -53,15 +52,9 @@ record Topology(
                             content.relays(),
                             member.record().entryPoint() != null));
         }
-        NodeRecord own = map.own();
-        return new Topology(
-                map.cluster().id(),
-                overlay,
-                own.id(),
-                own.content().relays(),
-                trusted,
-                underlay,
-                members);
+        ClusterId cluster = map.cluster().id();
+        List<NodeId> relays = map.own().content().relays();
+        return new Topology(cluster, overlay, map.own().id(), relays, trusted, underlay, members);
     }
 
     boolean isInTunnel(IpAddress address) {

@@ -59,11 +59,8 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
 
     DetachedProcess startService(String command, Path directory, Map<String, String> variables)
             throws IOException {
-        return start(
-                command,
-                List.of(command, "--directory", directory.toString()),
-                variables,
-                directory.resolve("log"));
+        List<String> arguments = List.of(command, "--directory", directory.toString());
+        return start(command, arguments, variables, directory.resolve("log"));
     }
 
     /// Whether this build's unit has started and is still running, even if this agent did not start

@@ -37,13 +37,10 @@ public final class ServiceInstance {
         this.lock = directory.resolve(lock);
         this.settings = directory.resolve(settings);
         this.freezes = new FreezeWatch(command, System::nanoTime);
+        BuildStamp.Instance pid = () -> Long.toString(running().pid());
         this.replacer =
                 new ProcessReplacer(
-                        new BuildStamp(
-                                command,
-                                directory.resolve("build"),
-                                starter,
-                                () -> Long.toString(running().pid())),
+                        new BuildStamp(command, directory.resolve("build"), starter, pid),
                         directory,
                         variables -> starter.startService(command, directory, variables),
                         _ -> LOG.log(Level.WARNING, "the {0} crashed; restarting it", command));

@@ -32,12 +32,11 @@ public final class StateProblems {
     /// endpoints from detected ones.
     static Finding settings(Path file, @Nullable String what, NodeRecord own) {
         byte[] defaults = new NodeSettings(own.name(), List.of(), List.of(), List.of()).json();
-        return damaged(
-                        file,
-                        what,
-                        RESTORE
-                                + ", or write default settings and then repeat any `warren endpoint"
-                                + " --set` and `warren trust`")
+        String remedy =
+                RESTORE
+                        + ", or write default settings and then repeat any `warren endpoint"
+                        + " --set` and `warren trust`";
+        return damaged(file, what, remedy)
                 .withCommand(write(new String(defaults, StandardCharsets.UTF_8), file));
     }
 
@@ -64,15 +63,13 @@ public final class StateProblems {
     /// @param names the containers that still have a link
     public static Finding containers(StateDirectory directory, boolean missing, String names) {
         Path file = directory.path(NodeFiles.CONTAINERS);
-        return damaged(
-                        file,
-                        (missing ? "it is missing" : "it is damaged")
-                                + ", and these containers are still connected: "
-                                + names,
-                        RESTORE
-                                + ", or disconnect them with an empty list and then restart or"
-                                + " reattach them")
-                .withCommand(write("[]", file));
+        String damage = missing ? "it is missing" : "it is damaged";
+        String what = damage + ", and these containers are still connected: " + names;
+        String remedy =
+                RESTORE
+                        + ", or disconnect them with an empty list and then restart or"
+                        + " reattach them";
+        return damaged(file, what, remedy).withCommand(write("[]", file));
     }
 
     private static String write(String content, Path file) {

@@ -40,16 +40,15 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
 
     /// Marks the running tunnel's interface as Warren's and returns it.
     public Link mark(Snapshot snapshot, Tunnel.Found found) throws IOException {
-        Link before = snapshot.link(tunnel.interfaceName());
+        String name = tunnel.interfaceName();
+        Link before = snapshot.link(name);
         if (before != null && found == Tunnel.Found.RUNNING && Snapshot.isOurs(before)) {
             return before;
         }
-        Link link = kernel.snapshot().link(tunnel.interfaceName());
+        Link link = kernel.snapshot().link(name);
         if (link == null) {
             throw new IOException(
-                    "interface "
-                            + tunnel.interfaceName()
-                            + " is missing although its device is running");
+                    "interface " + name + " is missing although its device is running");
         }
         if (!Snapshot.isOurs(link)) {
             kernel.apply(new Change.SetLink(link.index(), NodeNetwork.marked()));

@@ -81,12 +81,8 @@ public final class UserspaceTunnel implements Tunnel {
         this.errors = errors;
 
         this.socketDirectory = socketDirectory;
-        BuildStamp stamp =
-                new BuildStamp(
-                        role,
-                        errors.resolveSibling(role + ".build"),
-                        processes,
-                        this::socketIdentity);
+        Path stampFile = errors.resolveSibling(role + ".build");
+        BuildStamp stamp = new BuildStamp(role, stampFile, processes, this::socketIdentity);
         this.timeout = timeout;
         this.freezes = new FreezeWatch(role, System::nanoTime);
         this.replacer =
@@ -119,13 +115,9 @@ public final class UserspaceTunnel implements Tunnel {
     @Override
     public Tunnel forDevices() {
         String role = ProcessStarter.GATEWAY;
+        Path log = errors.resolveSibling(role + ".log");
         return new UserspaceTunnel(
-                role,
-                NodeNetwork.DEVICE_LINK,
-                processes,
-                socketDirectory,
-                errors.resolveSibling(role + ".log"),
-                timeout);
+                role, NodeNetwork.DEVICE_LINK, processes, socketDirectory, log, timeout);
     }
 
     @Override

@@ -84,14 +84,12 @@ final class FastPathSurvey {
 
     /// What the last survey left on the normal path, one sentence for each reason.
     List<String> exclusions() {
-        return excluded.entrySet().stream()
-                .map(
-                        it ->
-                                "not for "
-                                        + NameList.of(it.getValue(), NAMES_SHOWN)
-                                        + ": "
-                                        + it.getKey())
-                .toList();
+        List<String> sentences = new ArrayList<>();
+        excluded.forEach(
+                (reason, names) ->
+                        sentences.add(
+                                "not for " + NameList.of(names, NAMES_SHOWN) + ": " + reason));
+        return List.copyOf(sentences);
     }
 
     private void exclude(String name, String reason) {
@@ -175,14 +173,9 @@ final class FastPathSurvey {
             } else if (filters.hasForeignIngress(route.link())) {
                 exclude(name, "another program has an ingress filter on the LAN's link");
             } else {
-                lans.put(
-                        peer.id(),
-                        new Destination.Lan(
-                                route.link(),
-                                route.source(),
-                                remote,
-                                own,
-                                VxlanDevice.mac(peer.address())));
+                MacAddress theirs = VxlanDevice.mac(peer.address());
+                var lan = new Destination.Lan(route.link(), route.source(), remote, own, theirs);
+                lans.put(peer.id(), lan);
             }
         }
         return lans;
