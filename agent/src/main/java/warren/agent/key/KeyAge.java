@@ -17,15 +17,16 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.net.PublicKey;
 
-/// The file `key-age`: one line `PUBLIC-KEY EPOCH-SECONDS [requested|clock]`. It counts only for
-/// the key that it names, so it need not be written atomically with the key.
+/// The file `key-age`: one line `PUBLIC-KEY EPOCH-SECONDS [requested|clock]`. The line is ignored
+/// unless it names the current key, so this file and the key file need not change atomically.
 ///
 /// @param pending the reason for an unscheduled rotation that has not happened yet
 record KeyAge(PublicKey key, Instant created, @Nullable RotationReason pending) {
     private static final Pattern LINE =
             Pattern.compile("(\\S+) (\\d{1,12})(?: (requested|clock))?\\s*");
 
-    /// Falls back to the key file's modification time, as after an upgrade or a crash.
+    /// Reads the key's age. If `key-age` does not name the key, as after an upgrade or a crash,
+    /// uses the key file's modification time.
     static KeyAge load(StateDirectory directory, PublicKey key) throws IOException {
         byte[] file = directory.read(NodeFiles.KEY_AGE);
         Matcher line = LINE.matcher(file == null ? "" : new String(file, US_ASCII));
@@ -55,7 +56,7 @@ record KeyAge(PublicKey key, Instant created, @Nullable RotationReason pending) 
         return created.plus(period).minus(jitter(period.dividedBy(10)));
     }
 
-    /// A fraction of `range` that is uniform across keys and constant for one key.
+    /// A pseudo-random fraction of `range`. The same key always gives the same fraction.
     Duration jitter(Duration range) {
         return range.multipliedBy(ByteBuffer.wrap(key.toBytes()).getChar())
                 .dividedBy(1 << Character.SIZE);

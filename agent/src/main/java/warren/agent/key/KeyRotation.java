@@ -43,12 +43,13 @@ public final class KeyRotation {
     /// Spreads out overdue rotations, as when the last node of a cluster is upgraded.
     private static final Duration OVERDUE_SPREAD = Duration.ofMinutes(10);
 
-    /// How long a rotation may take before `status` explains the wait, and the interval of passes
-    /// that check on it.
+    /// The interval between reconcile passes during a rotation. `status` explains why a rotation
+    /// waits only after this time.
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// After this long, only a scheduled rotation still waits for peers. It needs no extra passes:
-    /// a confirmation starts one, and the periodic passes notice a peer that went offline.
+    /// After this long, only a scheduled rotation still waits for peers. Frequent passes are then
+    /// unnecessary: each confirmation starts a pass, and the periodic passes notice a peer that
+    /// went offline.
     private static final long LONG_WAIT_NANOS =
             RotationReason.REQUESTED.timeout.toNanos() + 2 * CHECK_NANOS;
 
@@ -72,8 +73,8 @@ public final class KeyRotation {
 
     private volatile Progress progress;
 
-    /// @param confirmed whether a peer has confirmed these keys
-    /// @param period null to rotate only on request
+    /// @param confirmed tests whether a peer has confirmed that it knows this node's keys
+    /// @param period the time between scheduled rotations; null to rotate only on request
     public KeyRotation(
             Host host,
             NodeFiles files,
@@ -110,13 +111,13 @@ public final class KeyRotation {
         progress = new Progress(age, progress.due, true, progress.waiting);
     }
 
-    /// Requests a rotation that nothing blocks, because peers reject this key's handshakes. Called
-    /// on any thread.
+    /// Requests an urgent rotation, because peers reject the current key's handshakes after the
+    /// clock went back. [RotationBlockers#beforeAnnouncing] does not apply. Called on any thread.
     public void clockWentBack() {
         clockWentBack = true;
     }
 
-    /// Saves the same request for a node that is about to start.
+    /// Saves the request of [#clockWentBack()] to disk, for a node that is about to start.
     public static void saveClockWentBack(NodeFiles files, PublicKey key) throws IOException {
         KeyAge.load(files.directory(), key)
                 .withPending(RotationReason.CLOCK)
@@ -152,8 +153,8 @@ public final class KeyRotation {
         return Math.max(0, Duration.between(from, to).toSeconds());
     }
 
-    /// Whether a rotation wants a pass now. This call counts as a pass, in case the pass fails
-    /// before [#advance].
+    /// Whether the rotation needs a reconcile pass now. Returning true restarts the interval, so
+    /// that a pass that fails before [#advance] is not repeated at once.
     public boolean needsPass(long nowNanos) {
         RotationReason reason = reason();
         boolean wanted = next != null || (!progress.rotating && reason != null);
@@ -168,9 +169,9 @@ public final class KeyRotation {
         return true;
     }
 
-    /// Takes the next step, if one is due.
+    /// Takes the next step of a rotation, if a step is due.
     ///
-    /// @param device takes over the new private key
+    /// @param device receives the new private key for the tunnel, and becomes its owner
     public void advance(Function<NodeId, Contact> contacts, Consumer<PrivateKey> device) {
         checkedNanos = host.nanoTime();
         Instant now = host.instant();
@@ -228,7 +229,8 @@ public final class KeyRotation {
                 : null;
     }
 
-    /// Returns why the rotation waits, or null.
+    /// Generates the next key, or switches to that key. Returns why the rotation waits; null if
+    /// there is no wait to report.
     private @Nullable String step(
             RotationReason reason, Function<NodeId, Contact> contacts, Consumer<PrivateKey> device)
             throws IOException {
@@ -272,7 +274,7 @@ public final class KeyRotation {
         }
     }
 
-    /// Makes the record match the keys in memory, also after a failed step.
+    /// Makes this node's record match the keys in memory, also after a failed step.
     private void publish() throws IOException {
         NodeRecord own = gossip.view().own();
         PublicKey nextKey =

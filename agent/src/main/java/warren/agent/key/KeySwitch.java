@@ -19,16 +19,17 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
 /// Moves the device to new keys with the least interruption. The userspace device keeps its
-/// sessions. Kernel WireGuard cannot, so traffic to or from it waits for a handshake, which this
-/// class repeats much sooner than WireGuard's five seconds. Confined to the reconcile loop.
+/// sessions. Kernel WireGuard loses its sessions, so if either node uses the kernel, traffic waits
+/// for a handshake. This class repeats that handshake much sooner than WireGuard's five seconds.
+/// Confined to the reconcile loop.
 public final class KeySwitch {
-    /// The first handshake timeout at the end with the lower and with the higher node ID. They
-    /// differ because crossed handshakes fail in the kernel.
+    /// The first handshake timeouts of the node with the lower ID and of the node with the higher
+    /// ID. The timeouts differ because kernel handshakes fail if both nodes initiate at once.
     private static final long LOWER_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
 
     private static final long HIGHER_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
-    /// The timeout doubles up to this; then WireGuard's own timer takes over.
+    /// The timeout doubles until it exceeds this limit; then WireGuard's own timer takes over.
     private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private record Handshake(long startedNanos, long timeoutNanos) {
@@ -89,7 +90,7 @@ public final class KeySwitch {
         return new Result(changed, changed ? Set.of() : repeated);
     }
 
-    /// When a handshake times out, or `latestNanos` if that is earlier.
+    /// When the next awaited handshake times out, or `latestNanos` if that is earlier.
     public long dueNanos(long latestNanos) {
         long due = latestNanos;
         for (Handshake handshake : awaited.values()) {

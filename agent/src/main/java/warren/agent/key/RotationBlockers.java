@@ -19,7 +19,8 @@ import warren.cluster.store.PendingPeer;
 
 /// The reasons for which a key rotation waits, as messages.
 final class RotationBlockers {
-    /// NAT keepalives are 25 seconds apart, and counters are read every five.
+    /// A peer counts as active for this long after its last packet. NAT keepalives are 25 seconds
+    /// apart, and the tunnel's counters are read every five seconds.
     private static final Duration ACTIVE = Duration.ofSeconds(35);
 
     private static final int NAMED = 4;
@@ -45,8 +46,8 @@ final class RotationBlockers {
                 : "this node's record has no room for the next key; " + RecordBudget.REMEDY;
     }
 
-    /// Why switching now would interrupt traffic; null if it would not. Offline peers do not count:
-    /// they catch up later.
+    /// Why switching to the next key now would interrupt traffic; null if switching is safe.
+    /// Offline peers do not count, because they learn the key when they return.
     static @Nullable String beforeSwitching(
             MembersView view,
             Function<NodeId, Contact> contacts,

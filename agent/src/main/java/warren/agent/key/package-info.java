@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Rotates this node's WireGuard key, and switches the tunnel to new keys of either end.
+/// Rotates this node's WireGuard key, and updates the tunnel when this node or a peer has a new
+/// key.
 @NullMarked
 package warren.agent.key;
 

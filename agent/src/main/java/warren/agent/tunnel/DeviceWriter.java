@@ -30,13 +30,13 @@ import warren.tunnel.uapi.UapiException;
 public record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
     private static final Logger LOG = System.getLogger(DeviceWriter.class.getName());
 
-    /// Holds the allowed IPs of peers while they are recreated. Without a peer, the kernel answers
-    /// "host unreachable", which fails new TCP connections. The key is a hash, so no one has its
-    /// private key.
+    /// The key of a temporary peer that holds the allowed IPs of peers while they are recreated.
+    /// For an address without a peer, the kernel answers "host unreachable", which fails new TCP
+    /// connections. This public key is a hash, so no matching private key is known.
     private static final PublicKey PLACEHOLDER =
             new PublicKey(LabelledHash.of(32, "warren placeholder peer"));
 
-    /// @param byNode the peers of `state`
+    /// @param byNode the peers in `state`, by node ID
     /// @param recreate peers to remove and add again
     /// @return whether any peer was changed
     public boolean write(
@@ -46,7 +46,7 @@ public record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
             Map<NodeId, PeerState> byNode,
             Set<PublicKey> recreate)
             throws IOException {
-        // Always set the port: only then does a device report that it could not bind it.
+        // Always set the port: a device reports a failed bind only when the port is set.
         DeviceConfig change = DeviceConfig.unchanged().withListenPort(listenPort);
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);
@@ -90,7 +90,8 @@ public record DeviceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
         return changes;
     }
 
-    /// Applies a change that sets the port, and explains a conflict.
+    /// Applies a change that sets the listen port. If the port is in use, the exception names the
+    /// program that holds the port.
     public static void apply(Tunnel tunnel, DeviceConfig change) throws IOException {
         try {
             tunnel.apply(change);

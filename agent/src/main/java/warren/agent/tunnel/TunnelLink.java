@@ -16,11 +16,12 @@ import warren.linux.route.Link;
 import warren.net.DeviceState;
 import warren.net.PrivateKey;
 
-/// Manages the ownership of the tunnel's network interface. Confined to the reconcile loop.
+/// Marks the tunnel's network interface as Warren's, and refuses to take over another program's
+/// interface. Confined to the reconcile loop.
 public record TunnelLink(Tunnel tunnel, Kernel kernel) {
     private static final Logger LOG = System.getLogger(TunnelLink.class.getName());
 
-    /// The kinds of link that a tunnel of ours can be, see [Tunnel#kind()].
+    /// The link kinds of the userspace tunnel and of the kernel tunnel; see [Tunnel#kind()].
     private static final List<String> TUNNEL_KINDS = List.of("tun", "wireguard");
 
     /// Fails if another program's interface has the tunnel's name.
@@ -56,8 +57,8 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
         return link;
     }
 
-    /// Removes tunnels of ours with other names, as after the setting was changed. Deleting the
-    /// interface stops the device.
+    /// Removes Warren's tunnel interfaces whose names are no longer in use, as after the
+    /// `interface` setting was changed. Deleting an interface stops its WireGuard device.
     public void removeFormer(Snapshot snapshot) throws IOException {
         for (Link link : snapshot.links()) {
             boolean former =
@@ -79,7 +80,7 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
             state.destroy();
             return ours;
         } catch (IOException _) {
-            // No device responds for the interface, so it is not one of our devices.
+            // No WireGuard device responds under this name, so the interface is not Warren's.
             return false;
         }
     }

@@ -17,15 +17,16 @@ import warren.net.IpPrefix;
 final class ConntrackHandover {
     private final TrackedConnections connections;
 
-    /// The prefixes that were on the fast path at the last call.
+    /// The prefixes that were on the fast path after the last change of the table.
     private Set<IpPrefix> fast = Set.of();
 
     ConntrackHandover(TrackedConnections connections) {
         this.connections = connections;
     }
 
-    /// @param table what the programs use now
-    /// @param inherited whether they have just replaced an earlier agent's, whose table is unknown
+    /// @param table the destinations that the eBPF programs use now
+    /// @param inherited whether this agent's programs have just replaced an earlier agent's
+    ///     programs, whose table is unknown
     void tableChanged(NetworkMap map, Map<IpPrefix, Destination> table, boolean inherited) {
         Set<IpPrefix> stillFast = new HashSet<>();
         List<IpPrefix> moved = new ArrayList<>();

@@ -20,7 +20,7 @@ import warren.net.IpPrefix;
 ///
 /// @param tunnel the index of the tunnel's link; 0 if all other nodes take the normal path
 /// @param ports the containers that may use the fast path, by name
-/// @param lans the VXLAN peers that may use it
+/// @param lans the VXLAN peers that may use the fast path
 record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination.Lan> lans) {
     /// @param link the host's end of a container's veth pair
     record Port(int link, MacAddress hostMac, MacAddress mac) {}
@@ -44,8 +44,8 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
         return hooks;
     }
 
-    /// Also lists the addresses that take the normal path, because they may lie in another node's
-    /// block.
+    /// The fast path's table. Addresses that take the normal path get entries too, because they
+    /// could otherwise match the entry for another node's block.
     Map<IpPrefix, Destination> destinations(NetworkMap map) {
         Map<IpPrefix, Destination> all = new HashMap<>();
         for (Member peer : map.peers()) {
@@ -78,8 +78,8 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
         return new Destination.Local(port.link, map.mtu(), first, last, port.mac, port.hostMac);
     }
 
-    /// Both directions take the same path, so a peer whose VXLAN packets need the driver takes the
-    /// normal path even while this node sends through the tunnel.
+    /// Both directions must take the same path. So if the fast path cannot receive a peer's VXLAN
+    /// packets, that peer takes the normal path, even while this node sends through the tunnel.
     private Destination remote(NetworkMap map, Member peer) {
         int mtu = map.mtu(peer.id());
         IpAddress remote = map.vxlanSender(peer.record());

@@ -31,13 +31,14 @@ import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Decides whether the fast path runs, and keeps it from allowing more than the ruleset. If the
-/// kernel refuses anything, all traffic moves to the normal path, and no problem is reported.
-/// Confined to the reconcile loop, except for [#status] and [#vxlanBytes].
+/// Decides whether the fast path runs, and ensures that it forwards no packet that the ruleset
+/// forbids. If the kernel refuses an operation, all traffic moves to the normal path, and no
+/// problem is reported. Confined to the reconcile loop, except for [#status] and [#vxlanBytes].
 public final class FastPathStep implements Feature {
     private static final Logger LOG = System.getLogger(FastPathStep.class.getName());
 
-    /// An attempt causes kernel events, and so the next pass.
+    /// The first pause after a failure. An attempt to start the fast path causes kernel events,
+    /// which trigger another pass, so without a pause the attempts would never stop.
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LAST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -49,9 +50,8 @@ public final class FastPathStep implements Feature {
     private sealed interface State {}
 
     private enum Inactive implements State {
-        /// Programs may run whose table this agent does not maintain: those of an earlier agent, or
-        /// its
-        /// own after a failure to turn them off.
+        /// eBPF programs may be running with a table that this agent does not maintain. Either an
+        /// earlier agent left the programs, or this agent failed to turn its own programs off.
         UNCONTROLLED,
         OFF
     }
@@ -101,14 +101,14 @@ public final class FastPathStep implements Feature {
         return status;
     }
 
-    /// Since this agent started.
+    /// The VXLAN traffic that the fast path has carried since this agent started.
     public ByteCounts vxlanBytes() throws IOException {
         Loaded now = loaded;
         return now == null ? ByteCounts.ZERO : now.fastPath.vxlanBytes();
     }
 
-    /// Moves every destination that the map has changed to the normal path, until the next
-    /// [#apply].
+    /// Moves each destination whose table entry no longer matches `map` to the normal path, until
+    /// the next [#apply].
     ///
     /// @param relinked a container that has a new link; null if there is none
     public void restrict(
@@ -128,7 +128,7 @@ public final class FastPathStep implements Feature {
         }
     }
 
-    /// Withdraws at once if the host's packet filters now need to see container traffic.
+    /// Turns the fast path off at once if the host's packet filters need to see container traffic.
     public void checkRules(PacketFilter filter) {
         String veto = FastPathVeto.find(mode, filter);
         limits = new Limits(veto, limits.quarantined);
@@ -142,7 +142,7 @@ public final class FastPathStep implements Feature {
         return !limits.equals(appliedLimits);
     }
 
-    /// Whether a later pass has work that no event will announce.
+    /// Whether another pass is needed even if no kernel event triggers it.
     public boolean isWaiting() {
         return state instanceof Active active
                 ? active.programs.survey.isWaiting()
@@ -244,7 +244,8 @@ public final class FastPathStep implements Feature {
         report(inactive(reason));
     }
 
-    /// Returns whether programs may have been on. If it fails, a later pass tries again.
+    /// Turns the programs off, and returns whether they may have been running. After a failure, a
+    /// later pass tries again.
     private boolean turnOff() {
         state = Inactive.UNCONTROLLED;
         Loaded now = loaded;
@@ -273,7 +274,7 @@ public final class FastPathStep implements Feature {
         status = next;
     }
 
-    /// The programs keep running.
+    /// Releases this agent's handles. The attached programs keep running.
     public void close() {
         Loaded now = loaded;
         if (now != null) {

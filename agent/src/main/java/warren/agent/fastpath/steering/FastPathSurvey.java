@@ -31,12 +31,12 @@ import warren.linux.route.Route;
 import warren.net.IpAddress;
 
 /// Finds the containers and VXLAN peers that can use the fast path, and notes why others cannot.
-/// Both directions of a connection must take the same path: conntrack calls a reply invalid if it
-/// has missed the request.
-/// Confined to the reconcile loop.
+/// Both directions of a connection must take the same path: conntrack marks a reply as invalid
+/// unless conntrack has also seen the request. Confined to the reconcile loop.
 final class FastPathSurvey {
-    /// CNI's `bandwidth` plugin runs after Warren's, and fails if the link already has an ingress
-    /// qdisc. Nothing tells when a runtime has run all of its plugins.
+    /// How long a new CNI container stays on the normal path. CNI's `bandwidth` plugin runs after
+    /// Warren's plugin, and fails if the link already has an ingress qdisc. Runtimes do not signal
+    /// when all plugins have run.
     private static final long CNI_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final int NAMES_SHOWN = 3;
@@ -45,13 +45,14 @@ final class FastPathSurvey {
     private final Kernel kernel;
     private final TrackedConnections connections;
 
-    /// When the links of CNI containers were first seen, while they wait.
+    /// When each CNI container that is still waiting was first seen, by link index.
     private Map<Integer, Long> waiting = Map.of();
 
-    /// See [TrackedConnections#translated]; null before the first survey. No new ones appear.
+    /// The addresses from [TrackedConnections#translated]; null before the first survey. Only
+    /// earlier releases created such connections, so an empty set stays empty.
     private @Nullable Set<IpAddress> translated;
 
-    /// The names that take the normal path, by the reason.
+    /// The names of the containers and nodes that take the normal path, grouped by reason.
     private final Map<String, List<String>> excluded = new TreeMap<>();
 
     FastPathSurvey(FastPath fastPath, Kernel kernel, TrackedConnections connections) {
@@ -77,7 +78,7 @@ final class FastPathSurvey {
         return new FastPathPlan(tunnel, ports, lans(map, snapshot, filters));
     }
 
-    /// Whether a later survey will find more without a kernel event.
+    /// Whether a container is waiting for [#CNI_DELAY_NANOS], whose end causes no kernel event.
     boolean isWaiting() {
         return !waiting.isEmpty();
     }
@@ -181,8 +182,8 @@ final class FastPathSurvey {
         return lans;
     }
 
-    /// With `br_netfilter`, a packet from a bridge already has its outer connection's conntrack
-    /// entry, which older kernels would carry into the container.
+    /// Bridges are excluded. With `br_netfilter`, a VXLAN packet from a bridge already has the
+    /// outer connection's conntrack entry, which older kernels would carry into the container.
     private static boolean isOnEthernet(Route route, Snapshot snapshot) {
         Link link = snapshot.link(route.link());
         return route.type() == Route.Type.UNICAST
