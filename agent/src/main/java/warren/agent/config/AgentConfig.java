@@ -79,7 +79,7 @@ public record AgentConfig(
     }
 
     public static AgentConfig standard() {
-        return of(new SettingValues());
+        return of(SettingValues.DEFAULTS);
     }
 
     /// The settings that are components are left out of `services`, where they could go stale.

@@ -46,7 +46,7 @@ final class ConfigFile {
     }
 
     static AgentConfig parse(String file, List<String> lines) throws IOException {
-        SettingValues values = new SettingValues();
+        SettingValues values = SettingValues.DEFAULTS;
         List<String> problems = new ArrayList<>();
         int settings = 0;
         for (int i = 0; i < lines.size(); i++) {

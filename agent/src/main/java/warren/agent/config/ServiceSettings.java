@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import warren.agent.setting.Setting;
 import warren.agent.setting.SettingValues;
 import warren.agent.setting.Settings;
 import warren.net.Endpoint;
@@ -13,13 +14,21 @@ import warren.net.WebSocketUrl;
 
 /// Settings for the services around the tunnel, such as DNS, Docker and key rotation. Immutable.
 ///
-/// The agent reads further settings with the inherited `get`, so they need no exported accessor.
-@SuppressWarnings("exports") // the superclass is deliberately not exported
-public final class ServiceSettings extends SettingValues {
-    public static final ServiceSettings DEFAULTS = new ServiceSettings(new SettingValues());
+/// Not a record, so that adding a setting changes no public constructor.
+public final class ServiceSettings {
+    public static final ServiceSettings DEFAULTS = new ServiceSettings(SettingValues.DEFAULTS);
+
+    private final SettingValues values;
 
     ServiceSettings(SettingValues values) {
-        super(values);
+        this.values = values;
+    }
+
+    /// Reads any setting that is not a component of [AgentConfig], so that a new setting needs no
+    /// exported accessor.
+    @SuppressWarnings("exports") // only the agent is meant to call it
+    public <T> T get(Setting<T> setting) {
+        return values.get(setting);
     }
 
     public Ipv6Answers dnsIpv6() {
@@ -93,5 +102,20 @@ public final class ServiceSettings extends SettingValues {
     /// environment.
     public @Nullable String proxy() {
         return get(Settings.PROXY).orElse(null);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ServiceSettings settings && values.equals(settings.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return values.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return values.toString();
     }
 }
