@@ -418,6 +418,8 @@
       <properties>
         <test.excludedGroups>long</test.excludedGroups>
         <groups>docker</groups>
+        <!-- Keeps Surefire out of the other modules, which ./dev may be testing at the same time. -->
+        <test>warren/systemtest/**/*Test</test>
         <test.profileArgs>-Dwarren.docker=20.10</test.profileArgs>
       </properties>
     </profile>

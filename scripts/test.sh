@@ -19,7 +19,7 @@ test_command() {
     IFS=, read -ra excluded_tags < <(tags_excluded_by "$profile")
     if [[ $quick ]] || ! is_root; then
         excluded_tags+=(root)
-        set -- "$@" -Dtest.excludedGroups="$(IFS=, && echo "${excluded_tags[*]}")"
+        [[ " $*" == *" -Dtest.excludedGroups="* ]] || set -- "$@" -Dtest.excludedGroups="$(IFS=, && echo "${excluded_tags[*]}")"
     fi
     set -- "$@" -P"$profile"
     if [[ $quick ]]; then ready; else ready_for_tests; fi

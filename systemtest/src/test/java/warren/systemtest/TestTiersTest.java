@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,19 @@ final class TestTiersTest {
         String untagged =
                 "grep -rlE --include='*Test.java' '%s' ../*/src/test/java | xargs grep -L '@Tag(\"%s\")' | grep -v TestTiersTest || true";
         assertEquals("", run(untagged.formatted(use, tag)));
+    }
+
+    /// Surefire ignores a name that matches nothing.
+    @Test
+    void theClassesThatProfilesNameExist() {
+        String names = "sed -n '/<test>/p' ../pom.xml | grep -oE '[A-Za-z]+Test'";
+        assertNotEquals("", run(names));
+        assertEquals(
+                "",
+                run(
+                        "for name in $("
+                                + names
+                                + "); do find ../*/src/test -name $name.java | grep -q . || echo $name; done"));
     }
 
     private String run(String command) {
