@@ -57,8 +57,7 @@ final class EntryPointWarnings {
             boolean forwards =
                     evicted == null
                             ? peers.stream()
-                                    .anyMatch(
-                                            it -> it.pathInfo().peerRole() == PathInfo.Role.CLIENT)
+                                    .anyMatch(it -> it.pathInfo().mayHaveRole(PathInfo.Role.CLIENT))
                             : matches.size() == 1 && forwards(matches.getFirst(), peers);
             NodeStatus self = forwards ? agent.call(Routes.STATUS).node() : null;
             if (self == null) {
@@ -95,7 +94,7 @@ final class EntryPointWarnings {
     /// Whether the node is this node's entry point, or relays to another peer. A client does
     /// neither.
     private static boolean forwards(PeerDetail node, List<PeerDetail> peers) {
-        return node.pathInfo().peerRole() == PathInfo.Role.ENTRY_POINT
+        return node.pathInfo().mayHaveRole(PathInfo.Role.ENTRY_POINT)
                 || peers.stream().anyMatch(it -> node.peer().name().equals(it.pathInfo().relay()));
     }
 

@@ -2,6 +2,7 @@
 package warren.control;
 
 import java.util.List;
+import warren.control.text.Printable;
 
 /// The response to `warren why` and `warren doctor`.
 ///

@@ -2,6 +2,7 @@
 package warren.control;
 
 import org.jspecify.annotations.Nullable;
+import warren.control.text.Printable;
 
 /// A problem that a health check found.
 ///

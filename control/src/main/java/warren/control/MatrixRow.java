@@ -3,6 +3,7 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.Printable;
 
 /// One node's paths to some of its peers, and the problems that its local checks found.
 public record MatrixRow(String id, List<Cell> cells, List<Finding> findings) implements Message {

@@ -3,6 +3,7 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.Printable;
 
 /// The response to `warren ping`: the path to a node.
 ///

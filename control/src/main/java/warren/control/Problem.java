@@ -2,6 +2,7 @@
 package warren.control;
 
 import org.jspecify.annotations.Nullable;
+import warren.control.text.Printable;
 import warren.control.text.UserText;
 
 /// Why the agent refused: one line that tells the user what to do.

@@ -2,6 +2,7 @@
 package warren.control;
 
 import java.util.List;
+import warren.control.text.Printable;
 
 /// One check in a connectivity diagnosis of nodes or containers.
 ///

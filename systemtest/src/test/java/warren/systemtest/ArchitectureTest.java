@@ -72,22 +72,22 @@ final class ArchitectureTest {
             agent.map may use problem kernel container device member
             agent.feature may use api kernel store config metrics firewall host member map
             agent.peer may use problem kernel process firewall tunnel host map
-            agent.fastpath.steering may use problem kernel config fastpath firewall container host map feature
+            agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
             agent.invitation may use api problem store host member feature
-            agent.names may use problem kernel config metrics container device dns host member map feature
-            agent.diagnostics.remote may use problem host map peer
-            agent.key may use problem store metrics tunnel host member feature peer
-            agent.websocket may use problem kernel process store config host member feature peer
+            agent.names may use api problem kernel config metrics container device dns host member map feature
+            agent.diagnostics.remote may use problem host member map peer
+            agent.key may use api problem store metrics tunnel host member feature peer
+            agent.websocket may use api problem kernel process store config host member feature peer
             agent.access may use problem store metrics firewall container host map feature names
-            agent.device.gateway may use problem kernel config metrics firewall container tunnel device host port map feature peer names
-            agent.diagnostics.status may use problem kernel firewall container host member map feature peer diagnostics.remote websocket
+            agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member port map feature peer names
+            agent.diagnostics.status may use problem kernel firewall container tunnel host member map feature peer diagnostics.remote websocket
             agent.reconcile may use problem kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
-            agent.diagnostics.metrics may use kernel metrics firewall container device host member map feature names diagnostics.status
-            agent.diagnostics.why may use problem kernel container device host member map peer names diagnostics.remote access device.gateway diagnostics.status
-            agent.attach may use problem kernel container host map feature access reconcile
+            agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
+            agent.diagnostics.why may use problem kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
+            agent.attach may use api problem kernel container host member map feature access reconcile
             agent.diagnostics.doctor may use problem kernel firewall device host member map names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach
-            agent.docker may use api problem kernel store firewall container host member feature reconcile attach
+            agent.docker may use api problem kernel store firewall container host member map feature reconcile attach
             agent.diagnostics may use problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor""";
 
     /// Modules whose packages are all listed above.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.config.AgentConfig;
+import warren.agent.setting.Settings;
 
 /// Compares the configuration reference with the agent's parser and the shipped sources.
 final class ConfigurationReferenceTest {
@@ -39,17 +40,7 @@ final class ConfigurationReferenceTest {
 
     @Test
     void listsTheKeysThatTheParserAccepts() throws IOException {
-        String parser =
-                Manual.read(
-                        ROOT.resolve("agent/src/main/java/warren/agent/config/AgentConfig.java"));
-        // The outer switch selects the key; those nested in it select values.
-        String indent = Manual.find("(?m)^( +)case \"", parser).getFirst();
-        Set<String> keys = new TreeSet<>(Manual.find("(?m)^" + indent + "case \"(.*?)\"", parser));
-        String services =
-                Manual.read(
-                        ROOT.resolve(
-                                "agent/src/main/java/warren/agent/config/ServiceSettings.java"));
-        keys.addAll(Manual.find("final String (?!OFF)\\w+ = \"(.*?)\"", services));
+        Set<String> keys = new TreeSet<>(Settings.names());
         assertEquals(keys, new TreeSet<>(settings().stream().map(Setting::key).toList()));
     }
 

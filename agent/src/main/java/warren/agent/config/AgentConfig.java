@@ -82,7 +82,8 @@ public record AgentConfig(
         return of(SettingValues.DEFAULTS);
     }
 
-    /// The settings that are components are left out of `services`, where they could go stale.
+    /// `services` omits the values that this record holds itself, because a method such as
+    /// [#withTunnelPort] would not update them there.
     static AgentConfig of(SettingValues values) {
         return new AgentConfig(
                 Path.of("/var/lib/warren"),

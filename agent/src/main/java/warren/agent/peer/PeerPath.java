@@ -205,7 +205,7 @@ final class PeerPath {
             fallbacks.usedDirect(endpoint);
         }
         PathKind now = kind();
-        if (now != before) {
+        if (now != before && !(PathKind.isConnection(now) && PathKind.isConnection(before))) {
             // A better one worked until now, or direct ones were never tried.
             boolean worse = before != null && now != null && before.isBetterThan(now);
             boolean regained = before == PathKind.WEBSOCKET_RELAY && now == PathKind.RELAY;

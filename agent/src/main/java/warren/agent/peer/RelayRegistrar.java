@@ -141,8 +141,9 @@ final class RelayRegistrar {
 
     /// Keeps the process running while members are listed. Returns when to call again.
     long check(long nowNanos) {
-        if (needed == members.isEmpty()) {
-            needed = !needed;
+        boolean wasNeeded = needed;
+        needed = !members.isEmpty();
+        if (needed != wasNeeded) {
             supervisor.requestCheck();
         }
         return supervisor.check(nowNanos);

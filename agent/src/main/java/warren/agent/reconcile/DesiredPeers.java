@@ -35,6 +35,8 @@ final class DesiredPeers {
     /// when the link comes up at the end of the pass. The next full pass clears it.
     private Set<PublicKey> resuming = Set.of();
 
+    private boolean computed;
+
     DesiredPeers(TunnelKeys keys, KeyOwners owners) {
         this.keys = keys;
         this.owners = owners;
@@ -42,6 +44,10 @@ final class DesiredPeers {
 
     /// @param inherited the peers of a device that started in this pass; otherwise empty
     void resume(List<PeerState> inherited) {
+        if (inherited.isEmpty() && !computed) {
+            return; // the pass that started the device ended before it updated the peers
+        }
+        computed = false;
         resuming =
                 inherited.stream()
                         .filter(it -> it.persistentKeepalive() > 0)
@@ -55,6 +61,7 @@ final class DesiredPeers {
             PublicKey ownKey,
             Instant now,
             long nowNanos) {
+        computed = true;
         List<Member> members = map.tunnelPeers();
         keys.retain(members.stream().map(peer -> peer.record().identity()).toList());
         List<DesiredPeer> peers = new ArrayList<>();

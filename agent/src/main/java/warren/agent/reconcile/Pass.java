@@ -32,15 +32,18 @@ public final class Pass {
     enum Scope {
         /// Only loads the ruleset.
         RULESET,
-        /// Also stops VXLAN on the subnets that are no longer trusted.
+        /// Stops VXLAN on the subnets that are no longer trusted, and loads the ruleset.
         TRUST,
         /// Updates both firewalls and this node's record, and connects a new container.
         CONTAINERS,
-        /// Also updates the tunnel's key and peers.
+        /// Like [#CONTAINERS], and also updates the tunnel's key and peers.
         TUNNEL,
         /// Reads the kernel's whole state, and repairs every difference.
         FULL
     }
+
+    /// How often a full pass may start over. Once suffices unless gossip changes the members again.
+    private static final int MAX_PLANS = 5;
 
     private final Host host;
     private final Kernel kernel;
@@ -92,9 +95,11 @@ public final class Pass {
     ///     the next pass must plan again
     @CanIgnoreReturnValue
     boolean run(Scope scope, @Nullable Container attached, List<Finding> found) throws IOException {
-        // 1. Plan. All phases use the members of this map, even if gossip changes them meanwhile.
+        // Only the scopes that read the kernel have a snapshot, and run the steps that need it.
         Snapshot before = scope == Scope.FULL || scope == Scope.TRUST ? readHost() : null;
         containers.publish();
+
+        // 1. Plan. All phases use the members of this map, even if gossip changes them meanwhile.
         NetworkMap planned = map.get();
         Admissions admissions = access.plan(planned);
 
@@ -154,7 +159,8 @@ public final class Pass {
         return snapshot;
     }
 
-    /// @param before null in a partial pass, which leaves a failure to the next full pass
+    /// @param before null if the pass has not read the kernel, and so leaves stopping the traffic
+    ///     to the next full pass
     private void loadRuleset(NetworkMap planned, Admissions admissions, @Nullable Snapshot before)
             throws IOException {
         try {
@@ -193,7 +199,10 @@ public final class Pass {
     List<Finding> runFull() {
         List<Finding> found = new ArrayList<>();
         try {
-            while (!run(Scope.FULL, null, found)) {
+            for (int plans = 1; !run(Scope.FULL, null, found); plans++) {
+                if (plans == MAX_PLANS) {
+                    throw new IOException("this node's addresses keep changing");
+                }
                 found.clear();
             }
         } catch (IOException | RuntimeException e) {
@@ -208,6 +217,7 @@ public final class Pass {
     /// Runs a partial pass, and returns false if a full pass has to do the work instead.
     boolean runPartial(Scope scope, @Nullable Container attached) throws IOException {
         List<Finding> found = new ArrayList<>();
+        containers.publish();
         boolean done =
                 !needsFullPass()
                         && run(scope, attached, found)

@@ -196,7 +196,8 @@ public final class Reconciler implements ReconcileLoop {
     /// @throws IOException if the ruleset does not cover it, so that it must be detached
     public void attached(Container container) throws IOException {
         if (!tryPartialPass(Scope.CONTAINERS, container)) {
-            pass.run(Scope.RULESET, container, new ArrayList<>()); // a full pass throws nothing
+            // A full pass only reports failures, but the caller must learn of a rejected ruleset.
+            pass.run(Scope.RULESET, container, new ArrayList<>());
             fullPass();
         }
         grants.poll(host.nanoTime());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.attach.Attachments;
 import warren.agent.host.MemoryHost;
 import warren.agent.kernel.Change;
 import warren.agent.node.Agents.Agent;
@@ -99,9 +102,7 @@ class FailedPhaseTest {
         b.powerOff();
         pass(30);
         a.host().stall("reconcile", true); // so that a single pass sees the whole change
-        c.daemon().call(Routes.FORGET, new NodeRequest("b"));
-        MemoryContainer guest = MemoryContainer.start(c, "guest", web.address(), null);
-        pass(2);
+        MemoryContainer guest = moveAddressToGuest();
         Set<Boolean> reached = new HashSet<>();
         Runnable check = () -> reached.add(guest.reaches(db));
         a.host().filter().onLoad(check);
@@ -145,6 +146,73 @@ class FailedPhaseTest {
         recover(Phase.LOAD_RULESET);
         assertTrue(a.host().kernel().link("wg0").up());
         assertTrue(web.reaches(db));
+    }
+
+    @Test
+    void theTunnelDoesNotFollowAnOwnerThatChangesDuringThePass() throws IOException {
+        b.powerOff();
+        pass(30);
+        List<MemoryContainer> guests = new ArrayList<>();
+        Set<Boolean> reached = new HashSet<>();
+        a.host()
+                .filter()
+                .onLoad(
+                        () -> {
+                            a.host().filter().onLoad(() -> {});
+                            guests.add(assertDoesNotThrow(this::moveAddressToGuest));
+                            a.host()
+                                    .tunnel()
+                                    .onChange(() -> reached.add(guests.getFirst().reaches(db)));
+                        });
+        a.daemon().running().components().reconciler.passNow();
+        pass(1);
+
+        assertEquals(Set.of(false), reached);
+        assertEquals(c.host().tunnel().publicKey(), a.host().tunnel().route(web.address()));
+    }
+
+    @Test
+    void aGrantIsGivenBackOnceTheRulesetNoLongerAdmitsIt() throws IOException {
+        Attachments issuer = b.daemon().running().components().dataPlane.attachments;
+        setFailing(Phase.LOAD_RULESET, true);
+        db.stop();
+        pass(3);
+        assertEquals(Set.of(web.address()), issuer.granted());
+        recover(Phase.LOAD_RULESET);
+        assertEquals(Set.of(), issuer.granted());
+    }
+
+    @Test
+    void aContainerThatLosesItsAddressIsSilencedBeforeTheTunnelFollows() throws IOException {
+        agents.network().connect((one, other) -> one != b.host() && other != b.host());
+        pass(30);
+        moveAddressToGuest();
+        Set<Boolean> maySend = new HashSet<>();
+        c.host()
+                .tunnel()
+                .onChange(
+                        () -> {
+                            if (c.host().tunnel().route(web.address()) != null) {
+                                maySend.add(
+                                        !c.host()
+                                                .filter()
+                                                .rules()
+                                                .containers()
+                                                .getFirst()
+                                                .addresses()
+                                                .isEmpty());
+                            }
+                        });
+        agents.unite();
+        pass(60);
+        assertEquals(Set.of(false), maySend);
+    }
+
+    private MemoryContainer moveAddressToGuest() throws IOException {
+        c.daemon().call(Routes.FORGET, new NodeRequest("b"));
+        MemoryContainer guest = MemoryContainer.start(c, "guest", web.address(), null);
+        pass(2);
+        return guest;
     }
 
     /// Checks that the fault is reported, ends it, and waits for the next pass.

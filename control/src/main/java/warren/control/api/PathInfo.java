@@ -4,13 +4,19 @@ package warren.control.api;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.Printable;
 
-/// A path as data. The `path` field beside it is the same for people.
+/// A path as data. The `path` field beside it has the [#text] for people.
 ///
 /// @param relay the name of the member that forwards; null if none does
 /// @param peerRole what the peer is on a WebSocket connection with this node; null on other paths
 public record PathInfo(Kind kind, @Nullable String relay, @Nullable Role peerRole) {
     private static final String RELAYED_BY = "relayed by ";
+
+    public PathInfo {
+        // A matrix row comes from another member, which may send anything.
+        relay = relay == null ? null : Printable.of(relay);
+    }
 
     /// `UNKNOWN` is a kind of a later release.
     public enum Kind {
@@ -31,6 +37,11 @@ public record PathInfo(Kind kind, @Nullable String relay, @Nullable Role peerRol
         ENTRY_POINT,
         CLIENT,
         UNKNOWN
+    }
+
+    /// Whether the peer may have this role on a WebSocket connection. Older agents send no role.
+    public boolean mayHaveRole(Role role) {
+        return kind == Kind.WEBSOCKET && relay == null && (peerRole == null || peerRole == role);
     }
 
     /// The path as `warren peers` shows it.

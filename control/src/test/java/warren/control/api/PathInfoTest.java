@@ -2,6 +2,8 @@
 package warren.control.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
@@ -38,5 +40,16 @@ class PathInfoTest {
         byte[] json = new PingDetail(report("any text"), path).json();
         assertEquals(report("any text"), Message.read(PingReport.class, json));
         assertEquals(path, Message.read(PingDetail.class, json).pathInfo());
+    }
+
+    @Test
+    void aConnectionWithoutARoleMayHaveEither() {
+        assertTrue(PathInfo.orParse(null, "websocket").mayHaveRole(PathInfo.Role.CLIENT));
+        assertFalse(
+                PathInfo.orParse(null, "websocket, relayed by c")
+                        .mayHaveRole(PathInfo.Role.CLIENT));
+        assertFalse(
+                new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT)
+                        .mayHaveRole(PathInfo.Role.CLIENT));
     }
 }

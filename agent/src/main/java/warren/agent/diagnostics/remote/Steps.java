@@ -81,7 +81,8 @@ public final class Steps {
         return new CheckResult(step.about(), step.state(), step.text(), findings, step.node());
     }
 
-    /// Pairs each bad step with its finding: a [PathSide] lists both in the same order.
+    /// Pairs each bad step with its finding: a [PathSide] lists both in the same order, and has no
+    /// advisory findings.
     public static PathEnd decode(PathSide side) {
         Queue<Finding> findings = new ArrayDeque<>(side.findings());
         List<CheckResult> checks = new ArrayList<>();
