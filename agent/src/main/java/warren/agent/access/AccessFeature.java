@@ -36,11 +36,8 @@ public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange gran
         for (Container container : all) {
             Long packets = refused.get(container.hostInterface());
             if (packets != null && !container.isUnnamed()) {
-                scrape.add(
-                        REFUSED_PACKETS_TOTAL,
-                        packets,
-                        container.title(),
-                        container.address().toString());
+                String address = container.address().toString();
+                scrape.add(REFUSED_PACKETS_TOTAL, packets, container.title(), address);
             }
         }
     }

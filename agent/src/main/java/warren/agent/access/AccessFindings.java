@@ -117,11 +117,8 @@ final class AccessFindings {
                         .flatMap(it -> targets.getOrDefault(it, Set.of()).stream())
                         .distinct()
                         .toList();
+        List<String> names = clients.stream().map(Client::key).distinct().toList();
         return "the access rule of %s lists but refuses %s"
-                .formatted(
-                        NameList.of(containers, NAMES_SHOWN),
-                        NameList.of(
-                                clients.stream().map(Client::key).distinct().toList(),
-                                NAMES_SHOWN));
+                .formatted(NameList.of(containers, NAMES_SHOWN), NameList.of(names, NAMES_SHOWN));
     }
 }

@@ -158,10 +158,8 @@ public final class AdmissionGate {
                 Wait wait = find(reply.number());
                 if (wait != null) {
                     // A restarted client is quarantined until this node's ruleset has its names.
-                    update(
-                            wait,
-                            reply.pending()
-                                    || inForce.get().filters().quarantined().contains(wait.client));
+                    List<IpAddress> quarantined = inForce.get().filters().quarantined();
+                    update(wait, reply.pending() || quarantined.contains(wait.client));
                 }
             }
             case null -> {}

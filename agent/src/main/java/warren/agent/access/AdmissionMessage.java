@@ -22,15 +22,14 @@ sealed interface AdmissionMessage {
 
     default byte[] encode() {
         WireWriter out = new WireWriter();
-        return (switch (this) {
-                    case Query it ->
-                            out.u8(7)
-                                    .u64(it.number)
-                                    .put(it.target.toBytes())
-                                    .put(GrantCodec.encode(it.client));
-                    case Reply it -> out.u8(8).u64(it.number).u8(it.pending ? 1 : 0);
-                })
-                .toBytes();
+        switch (this) {
+            case Query it -> {
+                out.u8(7).u64(it.number).put(it.target.toBytes());
+                out.put(GrantCodec.encode(it.client));
+            }
+            case Reply it -> out.u8(8).u64(it.number).u8(it.pending ? 1 : 0);
+        }
+        return out.toBytes();
     }
 
     /// Ignores trailing bytes. Null if the datagram is malformed or of another kind.

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
@@ -39,14 +38,12 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
             Map<NodeId, Set<NamedAddress>> held,
             List<IpAddress> quarantined) {
         OverlayNetwork overlay = map.cluster().network();
-        Map<Client, List<IpAddress>> clients =
-                Stream.concat(local.stream(), held.values().stream().flatMap(Set::stream))
+        List<NamedAddress> admitted = new ArrayList<>(local);
+        held.values().forEach(admitted::addAll);
+        Map<Client, List<NamedAddress>> clients =
+                admitted.stream()
                         .sorted()
-                        .collect(
-                                Collectors.groupingBy(
-                                        it -> Client.of(it, overlay),
-                                        Collectors.mapping(
-                                                NamedAddress::address, Collectors.toList())));
+                        .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
         List<AccessFilters.Target> targets = new ArrayList<>();
         for (Container container : map.local().containers()) {
             AccessRule rule = container.rule();
@@ -56,6 +53,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                     List<IpAddress> sources =
                             Client.of(entry, container, overlay).stream()
                                     .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
+                                    .map(NamedAddress::address)
                                     .distinct()
                                     .toList();
                     permits.add(permit(entry.isForAnyone() ? null : sources, entry.ports()));
@@ -104,16 +102,13 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
     /// address.
     boolean isPending(Container container, NamedAddress client) {
         AccessRule rule = container.rule();
-        return rule != null
-                && !admitting(container, client.address())
-                        .containsAll(
-                                rule.entries().stream()
-                                        .filter(it -> !it.isForAnyone())
-                                        .filter(
-                                                it ->
-                                                        ClientNames.of(it, container)
-                                                                .contains(client.name()))
-                                        .toList());
+        if (rule == null) {
+            return false;
+        }
+        List<AccessRule.Entry> admitting = admitting(container, client.address());
+        return rule.entries().stream()
+                .filter(it -> !it.isForAnyone() && !admitting.contains(it))
+                .anyMatch(it -> ClientNames.of(it, container).contains(client.name()));
     }
 
     /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the

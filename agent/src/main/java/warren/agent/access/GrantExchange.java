@@ -86,11 +86,9 @@ public final class GrantExchange {
 
     private void respond(Member holder, GrantMessage.Request request) {
         try {
-            socket.send(
-                    holder.address(),
-                    access.issued
-                            .respond(holder.id(), request, ClientNames.of(map.get().local()))
-                            .encode());
+            Set<NamedAddress> local = ClientNames.of(map.get().local());
+            GrantMessage response = access.issued.respond(holder.id(), request, local);
+            socket.send(holder.address(), response.encode());
             surveyDue = true;
         } catch (IOException e) { // both nodes report it
             LOG.log(Level.DEBUG, "grants not issued reason={0}", e.getMessage());
@@ -118,14 +116,10 @@ public final class GrantExchange {
         Set<NodeId> issuers = access.held.issuers();
         issuers.addAll(survey.listed().keySet());
         for (Member issuer : reachable(now, issuers)) {
-            GrantMessage request =
-                    access.held
-                            .session(issuer.id())
-                            .poll(
-                                    survey.listed().getOrDefault(issuer.id(), Set.of()),
-                                    issuer.record().content().instance(),
-                                    random,
-                                    nowNanos);
+            GrantSession session = access.held.session(issuer.id());
+            Set<NamedAddress> listed = survey.listed().getOrDefault(issuer.id(), Set.of());
+            long instance = issuer.record().content().instance();
+            GrantMessage request = session.poll(listed, instance, random, nowNanos);
             if (request != null) {
                 socket.send(issuer.address(), request.encode());
             }
@@ -136,11 +130,8 @@ public final class GrantExchange {
     private static List<Member> reachable(NetworkMap now, Set<NodeId> nodes) {
         return nodes.stream()
                 .flatMap(id -> Stream.ofNullable(now.member(id)))
-                .filter(
-                        it ->
-                                AccessControl.supportsGrants(it)
-                                        && it.state().isListed()
-                                        && it.state() != MemberState.DEAD)
+                .filter(AccessControl::supportsGrants)
+                .filter(it -> it.state().isListed() && it.state() != MemberState.DEAD)
                 .toList();
     }
 

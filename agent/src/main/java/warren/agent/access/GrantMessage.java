@@ -29,22 +29,17 @@ public sealed interface GrantMessage {
 
     default byte[] encode() {
         WireWriter out = new WireWriter();
-        return (switch (this) {
-                    case Request it ->
-                            out.u8(3)
-                                    .u64(it.number)
-                                    .u64(it.token)
-                                    .put(GrantCodec.encode(it.wanted))
-                                    .put(GrantCodec.encode(it.inUse));
-                    case Granted it ->
-                            out.u8(4)
-                                    .u64(it.number)
-                                    .u64(it.token)
-                                    .put(GrantCodec.encode(it.grants));
-                    case Retry it -> out.u8(5).u64(it.number).u64(it.token);
-                    case Recall _ -> out.u8(6);
-                })
-                .toBytes();
+        switch (this) {
+            case Request it -> {
+                out.u8(3).u64(it.number).u64(it.token);
+                out.put(GrantCodec.encode(it.wanted)).put(GrantCodec.encode(it.inUse));
+            }
+            case Granted it ->
+                    out.u8(4).u64(it.number).u64(it.token).put(GrantCodec.encode(it.grants));
+            case Retry it -> out.u8(5).u64(it.number).u64(it.token);
+            case Recall _ -> out.u8(6);
+        }
+        return out.toBytes();
     }
 
     /// Ignores trailing bytes. Null if the datagram is malformed or of another kind.

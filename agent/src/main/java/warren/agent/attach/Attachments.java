@@ -218,7 +218,7 @@ public final class Attachments implements AddressPool, Feature {
 
     /// Whether a container of this name is attached, and its namespace still exists.
     public boolean isAttached(String name) throws IOException {
-        return map.get().local().containers().stream().anyMatch(it -> it.name().equals(name))
+        return all().stream().anyMatch(it -> it.name().equals(name))
                 && call(() -> containers.isAttached(name));
     }
 
@@ -251,13 +251,13 @@ public final class Attachments implements AddressPool, Feature {
     /// While another program holds the tunnel's port or interface, no pass gets as far as a
     /// container's link.
     private @Nullable Finding tunnelConflict() {
-        return reconciler.problems().stream()
-                .filter(
-                        it ->
-                                ProblemCode.TUNNEL_PORT_IN_USE.matches(it)
-                                        || ProblemCode.INTERFACE_IN_USE.matches(it))
-                .findFirst()
-                .orElse(null);
+        for (Finding problem : reconciler.problems()) {
+            if (ProblemCode.TUNNEL_PORT_IN_USE.matches(problem)
+                    || ProblemCode.INTERFACE_IN_USE.matches(problem)) {
+                return problem;
+            }
+        }
+        return null;
     }
 
     /// Refuses until the tunnel is up.
@@ -307,9 +307,7 @@ public final class Attachments implements AddressPool, Feature {
 
     /// The keys that have a link. Before the first pass, those that had one in the last boot.
     public Set<String> linked() {
-        return map.get().local().containers().stream()
-                .map(Container::name)
-                .collect(Collectors.toUnmodifiableSet());
+        return all().stream().map(Container::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /// Moves an address to its final key, and sets the access rule for [#handOver].

@@ -39,10 +39,7 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
 
     /// Refuses while there are containers that CNI attached.
     void requireUnused() throws IOException {
-        long count =
-                attachments.linked().stream()
-                        .filter(key -> key.startsWith(Container.CNI_PREFIX))
-                        .count();
+        long count = attachments.all().stream().filter(Container::isCni).count();
         if (count > 0) {
             throw Refusal.of(
                     "containers are still attached through CNI: " + count,

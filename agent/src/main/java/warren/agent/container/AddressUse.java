@@ -63,11 +63,8 @@ public record AddressUse(
                 winner == null
                         ? conflict.winner().toString()
                         : winner.record().name() + " (" + winner.id() + ")";
-        String start =
-                "container "
-                        + title.apply(conflict.container())
-                        + " has an address conflict: node "
-                        + node;
+        String container = title.apply(conflict.container());
+        String start = "container " + container + " has an address conflict: node " + node;
         return winner != null && winner.state() == MemberState.DEAD
                 ? ProblemCode.ADDRESS_CONFLICT
                         .of(

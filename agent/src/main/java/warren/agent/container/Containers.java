@@ -298,9 +298,7 @@ public final class Containers {
     public List<Lease> leases(ContainerNetwork within) {
         Set<IpAddress> used = Set.copyOf(plan.allocations().values());
         return leases.all().stream()
-                .filter(
-                        lease ->
-                                within.isUsable(lease.address()) && !used.contains(lease.address()))
+                .filter(it -> within.isUsable(it.address()) && !used.contains(it.address()))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ package warren.agent.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Family;
@@ -42,10 +43,9 @@ final class LinkInspection {
             if (inside.addresses().stream().noneMatch(it -> it.address().equals(address))) {
                 return namespace.run(() -> hasPacketSocket(link)) ? null : LinkFault.NO_ADDRESS;
             }
-            return inside.routes(RouteFilter.all(Family.INET)).stream()
-                            .anyMatch(it -> leadsTo(network, it, link))
-                    ? null
-                    : LinkFault.NO_ROUTE;
+            List<Route> routes = inside.routes(RouteFilter.all(Family.INET));
+            boolean routed = routes.stream().anyMatch(it -> leadsTo(network, it, link));
+            return routed ? null : LinkFault.NO_ROUTE;
         }
     }
 

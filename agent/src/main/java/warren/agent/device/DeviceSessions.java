@@ -19,6 +19,11 @@ public final class DeviceSessions {
             @Nullable Endpoint endpoint, @Nullable Instant handshake, long rxBytes, long txBytes) {
         static final Session NONE = new Session(null, null, 0, 0);
 
+        static Session of(PeerState peer) {
+            return new Session(
+                    peer.endpoint(), peer.lastHandshake(), peer.rxBytes(), peer.txBytes());
+        }
+
         public boolean isConnected(Instant now) {
             return PeerState.isFresh(handshake, now);
         }
@@ -39,14 +44,6 @@ public final class DeviceSessions {
     public void update(List<PeerState> peers) {
         byKey =
                 peers.stream()
-                        .collect(
-                                Collectors.toUnmodifiableMap(
-                                        PeerState::publicKey,
-                                        it ->
-                                                new Session(
-                                                        it.endpoint(),
-                                                        it.lastHandshake(),
-                                                        it.rxBytes(),
-                                                        it.txBytes())));
+                        .collect(Collectors.toUnmodifiableMap(PeerState::publicKey, Session::of));
     }
 }

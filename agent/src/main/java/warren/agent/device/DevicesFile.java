@@ -79,11 +79,8 @@ record DevicesFile(String node, PrivateKey key, List<Device> devices) {
     }
 
     byte[] encode() {
-        ObjectNode root =
-                JsonMapper.shared()
-                        .createObjectNode()
-                        .put("node", node)
-                        .put("privateKey", key.toBase64());
+        ObjectNode root = JsonMapper.shared().createObjectNode();
+        root.put("node", node).put("privateKey", key.toBase64());
         ArrayNode list = root.putArray("devices");
         for (Device device : devices) {
             ObjectNode tree =

@@ -55,10 +55,8 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
                                 ruleSource(inspect, endpoint)));
             }
         }
-        return new DockerContainer(
-                name,
-                !inspect.at("/State/Health/Status").stringValue("").equals("unhealthy"),
-                endpoints);
+        String health = inspect.at("/State/Health/Status").stringValue("");
+        return new DockerContainer(name, !health.equals("unhealthy"), endpoints);
     }
 
     private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {

@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.ContainerNames;
 
@@ -98,13 +97,11 @@ final class DockerInventory {
 
     /// Where each endpoint's access rule is written, by the endpoint's key.
     Map<String, DockerContainer.RuleSource> ruleSources() {
-        return containers.values().stream()
-                .flatMap(it -> it.endpoints().stream())
-                .collect(
-                        Collectors.toUnmodifiableMap(
-                                DockerContainer.Endpoint::key,
-                                DockerContainer.Endpoint::ruleSource,
-                                (first, _) -> first));
+        Map<String, DockerContainer.RuleSource> sources = new HashMap<>();
+        for (DockerContainer container : containers.values()) {
+            container.endpoints().forEach(it -> sources.putIfAbsent(it.key(), it.ruleSource()));
+        }
+        return Map.copyOf(sources);
     }
 
     private void inspect(String id) {

@@ -54,12 +54,8 @@ final class DockerNetworks {
             replica.reserve(outcome.reserved());
             reconcileDefault();
         } catch (IOException e) {
-            found.put(
-                    NAME,
-                    ProblemException.finding(
-                            e,
-                            ProblemCode.DOCKER_NETWORK_FAILED,
-                            "correct that and run `warren docker enable`"));
+            String remedy = "correct that and run `warren docker enable`";
+            found.put(NAME, ProblemException.finding(e, ProblemCode.DOCKER_NETWORK_FAILED, remedy));
             throw e;
         } finally {
             problems = Collections.unmodifiableMap(found);

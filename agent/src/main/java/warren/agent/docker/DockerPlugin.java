@@ -180,11 +180,9 @@ final class DockerPlugin {
         String name = options.path("com.docker.network.endpoint.name").stringValue("");
         IpAddress address;
         if (wanted.isEmpty()) {
-            address =
-                    attachments.reservePreferred(
-                            key,
-                            network,
-                            leases.match(name, attachments.leases(network), attachments.granted()));
+            List<IpAddress> preferred =
+                    leases.match(name, attachments.leases(network), attachments.granted());
+            address = attachments.reservePreferred(key, network, preferred);
         } else {
             IpAddress fixed = IpPrefix.parse(wanted).address();
             // Its aliases are unknown until it runs, so only the address's last container may skip

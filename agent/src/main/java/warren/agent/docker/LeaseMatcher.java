@@ -4,6 +4,7 @@ package warren.agent.docker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.Lease;
 import warren.net.IpAddress;
@@ -41,17 +41,15 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     private static List<IpAddress> guess(Map<String, State> owners, List<Lease> leases) {
         // A starting daemon answers nothing, and restarts the containers that stopped last.
         List<Lease> ordered = owners.get(NO_CONTAINER) == State.LOCKED ? leases.reversed() : leases;
+        List<IpAddress> addresses = new ArrayList<>(locked(owners, ordered));
         // A running owner took another's address. Completing the swap keeps a service's address
         // set.
-        return Stream.concat(
-                        ordered.stream().filter(it -> owners.get(it.owner()) == State.LOCKED),
-                        leases.reversed().stream()
-                                .filter(
-                                        it ->
-                                                it.owner().isEmpty()
-                                                        || owners.get(it.owner()) == State.RUNNING))
-                .map(Lease::address)
-                .toList();
+        for (Lease lease : leases.reversed()) {
+            if (lease.owner().isEmpty() || owners.get(lease.owner()) == State.RUNNING) {
+                addresses.add(lease.address());
+            }
+        }
+        return addresses;
     }
 
     /// Like [#guess], but offers a granted address only if the request is certainly from its

@@ -188,8 +188,7 @@ public final class NamedNetworks implements Feature {
     private NetworkReport report(List<NetworkReport.Network> networks) {
         return new NetworkReport(
                 networks,
-                gossip.view().members().stream()
-                        .filter(member -> member.state().isListed())
+                gossip.view().listed().stream()
                         .map(Member::record)
                         .filter(record -> !record.supports(Capability.NETWORKS))
                         .map(record -> new NodeRef(record.name(), record.id().toString()))

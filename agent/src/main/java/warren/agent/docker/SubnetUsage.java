@@ -41,12 +41,9 @@ record SubnetUsage(
             }
         }
         if (requested == 0) {
+            String hint = "remove a network, or reuse the subnet of a removed one with --subnet";
             return table.pick(request.name(), subnet -> user(subnet) == null && !isClaimed(subnet))
-                    .orElseThrow(
-                            () ->
-                                    Refusal.of(
-                                            "all isolated subnets are in use",
-                                            "remove a network, or reuse the subnet of a removed one with --subnet"));
+                    .orElseThrow(() -> Refusal.of("all isolated subnets are in use", hint));
         }
         String user = user(requested);
         if (user != null) {
@@ -122,10 +119,7 @@ record SubnetUsage(
     }
 
     private List<NodeRecord> peers() {
-        return view.members().stream()
-                .filter(member -> member.state().isListed())
-                .map(Member::record)
-                .toList();
+        return view.listed().stream().map(Member::record).toList();
     }
 
     private boolean contains(int subnet, IpAddress address) {

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.device.Device;
 import warren.agent.map.LocalState;
 import warren.cluster.node.NamedAddress;
 
@@ -40,12 +41,9 @@ public final class ClientNames {
                         .forEach(name -> all.add(new NamedAddress(name, container.address())));
             }
         }
-        local.admittedDevices()
-                .forEach(
-                        it ->
-                                all.add(
-                                        new NamedAddress(
-                                                NamedAddress.ofTitle(it.name()), it.address())));
+        for (Device device : local.admittedDevices()) {
+            all.add(new NamedAddress(NamedAddress.ofTitle(device.name()), device.address()));
+        }
         return all;
     }
 }

@@ -82,11 +82,9 @@ record DnsCheck(DnsListeners listeners) {
                             "the agent restores the container's nftables table warren_dns within 30 s");
                 }
             } catch (IOException e) {
+                String reason = Objects.requireNonNullElse(e.getMessage(), "port unreachable");
                 return ProblemCode.DNS_FAILED.of(
-                        failed
-                                + " ("
-                                + Objects.requireNonNullElse(e.getMessage(), "port unreachable")
-                                + ")",
+                        failed + " (" + reason + ")",
                         "the container needs its routes, and its firewall must allow loopback traffic and keep the nftables table warren_dns");
             }
         }

@@ -65,7 +65,7 @@ record LocalNames(
             unnamed.put(container.name(), since);
             if (nowNanos - since < START_NANOS) {
                 awaited.add(container.address());
-                names.add(NameEncoding.starting(container));
+                names.add(new NamedAddress(NameEncoding.STARTING, container.address()));
             }
         }
         // A container on the node's own network takes over its name.

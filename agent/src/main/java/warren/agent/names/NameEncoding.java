@@ -40,10 +40,6 @@ final class NameEncoding {
 
     private NameEncoding() {}
 
-    static NamedAddress starting(Container container) {
-        return new NamedAddress(STARTING, container.address());
-    }
-
     static List<NamedAddress> encode(Container container) {
         String title = NamedAddress.ofTitle(container.title());
         List<String> names = new ArrayList<>(keys(container.names()));

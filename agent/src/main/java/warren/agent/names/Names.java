@@ -86,12 +86,7 @@ public final class Names implements AutoCloseable, Feature {
     public void register(Registry registry) {
         registry.addRoute(Routes.CONTAINERS, _ -> containers());
         registry.addFindings(Check.CONTAINERS, this::problems);
-        registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries()));
-    }
-
-    /// The number of DNS queries by result.
-    public Map<String, Long> queries() {
-        return queries.counts();
+        registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries.counts()));
     }
 
     /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
@@ -218,11 +213,8 @@ public final class Names implements AutoCloseable, Feature {
         }
         for (Device device : local.devices().values()) {
             ContainerNetwork network = map.get().cluster().network().around(device.address());
-            if (directory
-                            .table()
-                            .find(NamedAddress.ofTitle(device.name()), network::equals, false)
-                            .size()
-                    > 1) {
+            String name = NamedAddress.ofTitle(device.name());
+            if (directory.table().find(name, network::equals, false).size() > 1) {
                 all.add(
                         ProblemCode.DUPLICATE_NAME.of(
                                 "device "

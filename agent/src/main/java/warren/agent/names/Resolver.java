@@ -84,12 +84,11 @@ record Resolver(Zone zone, Directory directory, Duration maxDelay) implements Dn
                 upstream.forward(query).thenCompose(response -> review(query, client, response));
         if (!result.isDone() && !directory.table().starting(_ -> true).isEmpty()) {
             // A slow or unreachable upstream must not delay a name that arrives in the meantime.
+            Runnable answerIfKnown =
+                    () -> Optional.ofNullable(lookUp(query, client)).ifPresent(result::complete);
             var _ =
                     await(() -> result.isDone() || lookUp(query, client) != null)
-                            .thenRun(
-                                    () ->
-                                            Optional.ofNullable(lookUp(query, client))
-                                                    .ifPresent(result::complete));
+                            .thenRun(answerIfKnown);
         }
         return result;
     }

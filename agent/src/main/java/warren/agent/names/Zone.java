@@ -67,10 +67,8 @@ final class Zone {
     /// The IPv4 addresses of the containers that a name stands for, with or without a domain.
     static List<IpAddress> containers(String name, NameTable table, Scope scope) {
         String suffix = name.endsWith(SEARCH_SUFFIX) ? SEARCH_SUFFIX : SUFFIX;
-        return scope.find(
-                table,
-                name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name,
-                false);
+        int end = name.endsWith(suffix) ? name.length() - suffix.length() : name.length();
+        return scope.find(table, name.substring(0, end), false);
     }
 
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA

@@ -57,13 +57,10 @@ public record DeviceChecks(
                             "a device whose tunnel is on reconnects within 3 min of the restart; after that, "
                                     + advice());
         } else if (!session.isConnected(host.instant())) {
+            String since = age == null ? "" : " for " + age / 60 + " min";
             problem =
                     ProblemCode.DEVICE_UNREACHABLE.of(
-                            title
-                                    + (age == null
-                                            ? " has not connected"
-                                            : " has not connected for " + age / 60 + " min"),
-                            advice());
+                            title + " has not connected" + since, advice());
         } else if (testable) {
             problem = ping(device, connected, target);
         }

@@ -114,12 +114,7 @@ public record DeviceFeature(
         if (!request.noDns() && core.filter().missing().contains(NftFeature.MASQUERADE)) {
             throw Refusal.of("this kernel has no NAT, which DNS for devices needs", "use --no-dns");
         }
-        GatewayEndpoint endpoint =
-                GatewayEndpoint.of(
-                        request.endpoint(),
-                        core.map().get(),
-                        !core.settings().current().endpoints().isEmpty(),
-                        core.config());
+        GatewayEndpoint endpoint = GatewayEndpoint.of(request.endpoint(), core);
         PrivateKey generated = new PrivateKey(Devices.randomKey(core.host().random()));
         try {
             String given = request.publicKey();
@@ -128,11 +123,7 @@ public record DeviceFeature(
                             ? new X25519().publicKey(generated)
                             : DeviceRequests.publicKey(given);
             core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
-            ContainerNetwork network =
-                    DeviceRequests.network(
-                            request.network(),
-                            core.map().get().cluster().network(),
-                            core.gossip().networks().table());
+            ContainerNetwork network = DeviceRequests.network(request.network(), core);
             requireRoom(name, key, network);
 
             PublicKey gatewayKey =

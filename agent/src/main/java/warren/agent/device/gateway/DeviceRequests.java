@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
+import warren.agent.feature.NodeCore;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry;
@@ -66,9 +67,9 @@ final class DeviceRequests {
     }
 
     /// @param text a network's name or subnet; null for the default network
-    static ContainerNetwork network(
-            @Nullable String text, OverlayNetwork overlay, NetworkTable table)
-            throws RefusedException {
+    static ContainerNetwork network(@Nullable String text, NodeCore core) throws RefusedException {
+        OverlayNetwork overlay = core.cluster().network();
+        NetworkTable table = core.gossip().networks().table();
         if (text == null || text.equals(Names.COMMON_NETWORK) || text.equals(overlay.toString())) {
             return overlay.common();
         }

@@ -4,11 +4,13 @@ package warren.agent.device.gateway;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
+import warren.agent.feature.NodeCore;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.LocalNat;
@@ -25,13 +27,13 @@ import warren.tunnel.relay.RelayOptions;
 /// @param warnings why the device may be unable to reach it there
 record GatewayEndpoint(HostPort address, List<String> warnings) {
     /// @param text as the user gave it; null to choose among this node's addresses
-    static GatewayEndpoint of(
-            @Nullable String text, NetworkMap map, boolean configured, AgentConfig config)
-            throws RefusedException {
+    static GatewayEndpoint of(@Nullable String text, NodeCore core) throws RefusedException {
+        NetworkMap map = core.map().get();
+        boolean configured = !core.settings().current().endpoints().isEmpty();
         GatewayEndpoint endpoint =
                 text == null
-                        ? choose(map, configured, config.services().devicePort())
-                        : given(text, map, config);
+                        ? choose(map, configured, core.config().services().devicePort())
+                        : given(text, map, core.config());
         EndpointInput.refuseOverlay(endpoint.address, map.cluster());
         try {
             URI _ =
@@ -88,24 +90,21 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
     private static GatewayEndpoint choose(NetworkMap map, boolean configured, int port)
             throws RefusedException {
         List<HostPort> candidates = new ArrayList<>();
-        map.own()
-                .content()
-                .endpoints()
-                .forEach(it -> candidates.add(new HostPort(it.host(), port)));
+        for (HostPort own : map.own().content().endpoints()) {
+            candidates.add(new HostPort(own.host(), port));
+        }
         LocalNat nat = map.paths().nat();
         HostPort outside =
                 nat == null || configured ? null : HostPort.of(nat.outside().address(), port);
         Stream.ofNullable(outside).forEach(candidates::add);
+        if (candidates.isEmpty()) {
+            throw Refusal.of(
+                    "this host has no address that a device can reach", "give one with --endpoint");
+        }
+        Comparator<HostPort> publicFirst =
+                Comparator.comparing(it -> !PublicAddresses.isPublic(it));
         HostPort best =
-                candidates.stream()
-                        .min(
-                                Comparator.comparing((HostPort it) -> !PublicAddresses.isPublic(it))
-                                        .thenComparing(GatewayEndpoint::isIpv6))
-                        .orElseThrow(
-                                () ->
-                                        Refusal.of(
-                                                "this host has no address that a device can reach",
-                                                "give one with --endpoint"));
+                Collections.min(candidates, publicFirst.thenComparing(GatewayEndpoint::isIpv6));
 
         List<String> warnings = new ArrayList<>();
         if (!PublicAddresses.isPublic(best)) {

@@ -164,11 +164,10 @@ public final class GatewayStep {
                     DeviceConfig.unchanged()
                             .withListenPort(port)
                             .withPeers(peers.changes(admitted, state.peers(), host.nanoTime()));
-            DeviceWriter.apply(
-                    tunnel,
-                    Objects.equals(devices.key(), state.privateKey())
-                            ? change
-                            : change.withPrivateKey(devices.key()));
+            if (!Objects.equals(devices.key(), state.privateKey())) {
+                change = change.withPrivateKey(devices.key());
+            }
+            DeviceWriter.apply(tunnel, change);
         } finally {
             state.destroy();
         }
