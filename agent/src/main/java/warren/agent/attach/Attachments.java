@@ -53,8 +53,8 @@ import warren.net.IpPrefix;
 ///
 /// An engine that moves interfaces into its containers itself works in steps: [#reserve] an
 /// address, [#handOver] a link, [#detach] the link, [#release] the address. Each step is
-/// idempotent. The engine chooses a key that no user can: see [Container#isName]. The address is
-/// held until it is released, even across agent restarts.
+/// idempotent. The engine chooses a key that is not a valid name for a user's container: see
+/// [Container#isName]. The address is held until it is released, even across agent restarts.
 public final class Attachments implements AddressPool, Feature {
     /// Limits the total wait for an address. A new claim takes one gossip round, a few seconds.
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(15);
@@ -106,7 +106,7 @@ public final class Attachments implements AddressPool, Feature {
         return attach(request.container(), rule);
     }
 
-    /// Attaches a container. Blocks if a new claim must spread first.
+    /// Attaches a container. Blocks if a new address claim must first reach the other nodes.
     public Attachment attach(AttachRequest request, @Nullable AccessRule rule) throws IOException {
         IpPrefix wanted = wanted(request.address());
         Path netns = netns(request.netns());
@@ -121,8 +121,9 @@ public final class Attachments implements AddressPool, Feature {
                 map.get().mtu());
     }
 
-    /// Reserves an address for a container that is about to be attached. Blocks if a new claim must
-    /// spread first. Without [#attachLink], the address is freed after a minute.
+    /// Reserves an address for a container that is about to be attached. Blocks if a new address
+    /// claim must first reach the other nodes. Without [#attachLink], the address is freed after a
+    /// minute.
     ///
     /// @param wanted see [Containers#hold]
     public IpAddress reserve(
@@ -135,9 +136,9 @@ public final class Attachments implements AddressPool, Feature {
         return await(() -> containers.reserve(name, netns, wanted, members(), host.nanoTime()));
     }
 
-    /// Refuses an address in another node's block while that node publishes a name for it. A claim
-    /// would not find out, because a stopped agent cannot object. Waits one gossip round first, in
-    /// case the container has just been removed.
+    /// Refuses an address in another node's block while that node publishes a name for the address.
+    /// Claiming the address would not reveal the conflict, because a stopped agent cannot object.
+    /// Waits one gossip round first, in case the container has just been removed.
     private void requireUnusedElsewhere(IpAddress address) throws RefusedException {
         NetworkMap now = map.get();
         NodeId id = now.owner(address);
@@ -145,7 +146,7 @@ public final class Attachments implements AddressPool, Feature {
         if (owner == null
                 || reserved().containsValue(address)
                 || now.blocks(owner.record()).contains(IpPrefix.of(address))) {
-            return; // the claims decide
+            return; // the nodes' address claims decide who gets the address
         }
         boolean dead = owner.state() == MemberState.DEAD;
         if (!dead) {
@@ -168,10 +169,10 @@ public final class Attachments implements AddressPool, Feature {
         return call(() -> access.granted(map.get()));
     }
 
-    /// Refuses a free address that other nodes keep admitting under a name that the container
-    /// lacks.
+    /// Waits while another node's access rule still admits a free address under a name that the new
+    /// container lacks. Refuses the address if that grant is not given back in time.
     ///
-    /// @param names null if they are unknown
+    /// @param names the new container's names; null if they are unknown
     public void awaitRecall(IpAddress address, @Nullable ContainerNames names) throws IOException {
         long deadlineNanos = host.nanoTime() + RECALL_TIMEOUT.toNanos();
         Loop.Work<Optional<Problem>> obstacle =
@@ -184,8 +185,8 @@ public final class Attachments implements AddressPool, Feature {
         }
     }
 
-    /// Creates a container's link with its reserved address. Both are released if that fails, or
-    /// once its namespace is gone.
+    /// Creates a container's link with its reserved address. The link and the address are released
+    /// if attaching fails, or once the container's namespace is gone.
     public ContainerLink attachLink(
             String name,
             ContainerNames names,
@@ -222,12 +223,12 @@ public final class Attachments implements AddressPool, Feature {
                 && call(() -> containers.isAttached(name));
     }
 
-    /// The current state of the container's end of its pair; null if there is none.
+    /// The current state of the container's end of its veth pair; null if that end does not exist.
     public @Nullable ContainerLink link(String name) throws IOException {
         return call(() -> Optional.ofNullable(containers.link(name))).orElse(null);
     }
 
-    /// Describes the address conflict that cuts off a container; null if it has none.
+    /// Describes the address conflict that cuts off a container; null if there is no conflict.
     public @Nullable String isolation(String name) throws IOException {
         for (AddressPlan.Conflict conflict : map.get().local().addresses().conflicts()) {
             if (conflict.container().equals(name)) {
@@ -248,8 +249,8 @@ public final class Attachments implements AddressPool, Feature {
         return hasStarted() && tunnelConflict() == null;
     }
 
-    /// While another program holds the tunnel's port or interface, no pass gets as far as a
-    /// container's link.
+    /// The finding that another program holds the tunnel's port or interface; null if no program
+    /// does. During such a conflict, every pass fails before it configures a container's link.
     private @Nullable Finding tunnelConflict() {
         for (Finding problem : reconciler.problems()) {
             if (ProblemCode.TUNNEL_PORT_IN_USE.matches(problem)
@@ -260,7 +261,7 @@ public final class Attachments implements AddressPool, Feature {
         return null;
     }
 
-    /// Refuses until the tunnel is up.
+    /// Refuses the request unless the tunnel is up.
     public void requireReady() throws IOException {
         run(this::requireTunnel);
     }
@@ -296,7 +297,7 @@ public final class Attachments implements AddressPool, Feature {
         return call(() -> containers.leases(within));
     }
 
-    /// The address of each key, including names that users chose.
+    /// The reserved addresses, by an engine's key or by the container name that a user chose.
     public SortedMap<String, IpAddress> reserved() {
         return map.get().local().addresses().containers();
     }
@@ -305,7 +306,8 @@ public final class Attachments implements AddressPool, Feature {
         return map.get().local().containers();
     }
 
-    /// The keys that have a link. Before the first pass, those that had one in the last boot.
+    /// The keys that have a link. Before the first pass, these are the keys that had a link in the
+    /// last boot.
     public Set<String> linked() {
         return all().stream().map(Container::name).collect(Collectors.toUnmodifiableSet());
     }
@@ -320,15 +322,15 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     /// Creates a link for a reserved address. The container's end waits on the host for the engine,
-    /// which knows it by [Container#interfaceName].
+    /// which finds that end by [Container#interfaceName].
     ///
     /// @param netns where the container's namespace is, or will be
     public Container handOver(String key, Path netns) throws IOException {
         return connect(() -> containers.handOver(key, netns, map.get().mtu()));
     }
 
-    /// Replaces the DNS names of the containers with these keys. They resolve before they are
-    /// saved.
+    /// Replaces the DNS names of the containers with these keys. The new names resolve before they
+    /// are saved.
     public void setNames(Map<String, ContainerNames> names) throws IOException {
         if (step.setNames(names)) {
             reconciler.wake(); // for the resolvers inside the containers

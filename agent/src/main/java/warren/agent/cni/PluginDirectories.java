@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The host's CNI plugin directories, and Warren's links in them.
 ///
-/// `ctr` searches only `/opt/cni/bin`, so Warren has to create it. nerdctl uses only the first
-/// directory that exists, and that one comes first. So if it has nothing but Warren's links, it
-/// also gets a link to every plugin that it hides, and it is deleted with them.
+/// `ctr` searches only `/opt/cni/bin`, so Warren has to create that directory. But nerdctl uses
+/// only the first plugin directory that exists, and `/opt/cni/bin` is first on its list. Creating
+/// the directory therefore hides the plugins that are installed elsewhere. So if `/opt/cni/bin`
+/// contains only Warren's links, Warren also links the hidden plugins there, and deletes the
+/// directory when it removes the links.
 final class PluginDirectories {
     private static final String PRIMARY = "opt/cni/bin";
 

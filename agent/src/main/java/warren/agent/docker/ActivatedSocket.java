@@ -28,7 +28,8 @@ public final class ActivatedSocket implements Closeable {
     private static final int DRAIN_SECONDS = 3;
 
     /// Commands such as `docker volume ls` contact every plugin socket. Docker retries a dropped
-    /// connection for many seconds, but not an HTTP error. [DockerRecovery] looks for the path.
+    /// connection for many seconds, but not an HTTP error. [DockerRecovery] recognises this error
+    /// by the socket path in the message.
     private static final String UNAVAILABLE =
             "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n\r\n{\"Err\":\""
                     + DockerEngine.PLUGIN
@@ -101,8 +102,9 @@ public final class ActivatedSocket implements Closeable {
         }
     }
 
-    /// Go's client discards a response that precedes its request, and closing with unread input
-    /// would reset the connection.
+    /// Reads from the client both before and after sending the error. Go's HTTP client discards a
+    /// response that precedes its request, and closing with unread input would reset the
+    /// connection.
     private static void refuse(SocketChannel client) throws IOException {
         client.read(ByteBuffer.allocate(1));
         Channels.newOutputStream(client).write(UNAVAILABLE.getBytes(StandardCharsets.US_ASCII));

@@ -28,8 +28,8 @@ interface DockerApi {
         DockerEvent next() throws IOException;
     }
 
-    /// Identifies the running Docker daemons without connecting, which under socket activation
-    /// would start one. A daemon has a new identifier after each start.
+    /// Identifies the running Docker daemons without connecting, because under socket activation a
+    /// connection would start a daemon. A daemon has a new identifier after each start.
     Set<String> daemons() throws IOException;
 
     Events events() throws IOException;

@@ -26,7 +26,8 @@ final class DockerClient implements DockerApi {
     private static final Path DEFAULT_SOCKET = Path.of("/run/docker.sock");
     private static final String UNIX = "unix://";
 
-    /// Shorter than the CLI's timeout, so that the user learns which side is stuck.
+    /// Shorter than the CLI's timeout, so that the user learns whether Docker or the agent is
+    /// stuck.
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
     private final @Nullable Path configured;
@@ -56,8 +57,8 @@ final class DockerClient implements DockerApi {
         return Path.of(dockerHost.substring(UNIX.length()));
     }
 
-    /// Every daemon listens on `EXEC_ROOT/libnetwork/RANDOM_ID.sock`. The kernel's table covers
-    /// only this network namespace, which excludes rootless and nested daemons.
+    /// Every daemon listens on `EXEC_ROOT/libnetwork/RANDOM_ID.sock`. The kernel's socket table
+    /// covers only this network namespace, which excludes rootless and nested daemons.
     @Override
     public Set<String> daemons() throws IOException {
         try (Stream<String> sockets =
@@ -106,9 +107,10 @@ final class DockerClient implements DockerApi {
         }
     }
 
-    /// The daemon's own API version, such as `/v1.41`. No fixed version would do: Docker 20.10 ends
-    /// at 1.41, and 29.0 starts at 1.44. It is not cached, because Docker can be replaced while the
-    /// agent runs. Empty if a proxy in front of the socket hides the version.
+    /// The daemon's own API version, such as `/v1.41`. No fixed version would do: Docker 20.10
+    /// supports at most 1.41, and 29.0 requires at least 1.44. The version is not cached, because
+    /// Docker can be replaced while the agent runs. Empty if a proxy in front of the socket hides
+    /// the version.
     private String versionPrefix() throws IOException {
         UnixHttp http = connect();
         try (http) {

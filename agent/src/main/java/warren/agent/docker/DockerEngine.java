@@ -45,8 +45,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
 
     static final Path PLUGIN = Path.of("/run/docker/plugins/" + NAME + ".sock");
 
-    /// Private, so that only root can connect, and under `/run/docker`, which the Docker snap's
-    /// AppArmor profile allows.
+    /// This directory is private, so that only root can connect. It is under `/run/docker`, which
+    /// the Docker snap's AppArmor profile allows.
     private static final Path SOCKET_DIRECTORY = Path.of("/run/docker", NAME);
 
     static final Path SOCKET = SOCKET_DIRECTORY.resolve("driver.sock");
@@ -142,12 +142,13 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 });
     }
 
-    /// Empty unless Docker is enabled.
+    /// The networks in this node's Docker. Empty unless Docker is enabled.
     List<LocalNetwork> localNetworks() throws IOException {
         return driver == null ? List.of() : networks.list();
     }
 
-    /// By network name. Empty unless Docker is enabled.
+    /// The problems of Warren's networks in Docker, by network name. Empty unless Docker is
+    /// enabled.
     Map<String, Finding> networkProblems() {
         return driver == null ? Map.of() : networks.problems();
     }

@@ -13,8 +13,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 import warren.agent.container.AccessRule;
 
-/// Selects the fields of Docker's responses that the agent uses. All others are skipped without
-/// buffering, because an image's labels and commands can have any size.
+/// Selects the fields of Docker's responses that the agent uses. All other fields are skipped
+/// without buffering, because an image's labels and commands can have any size.
 final class DockerFields extends TokenFilter {
     private static final DockerFields FILTER = new DockerFields();
 
@@ -75,8 +75,8 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// Reads each access rule as an empty string. Only its presence is used, and a label can have
-    /// any size.
+    /// Reads each access rule as an empty string. Only the rule's presence is used, and a label can
+    /// have any size.
     private static final class WithoutRuleText extends JsonParserDelegate {
         WithoutRuleText(JsonParser parser) {
             super(parser);
@@ -101,7 +101,7 @@ final class DockerFields extends TokenFilter {
         return FIELDS.contains(name) ? this : null;
     }
 
-    /// Reads the response to a request for `path`; missing if it is empty.
+    /// Reads the response to a request for `path`. Returns a missing node if the body is empty.
     static JsonNode read(String path, InputStream json) {
         TokenFilter filter = path.startsWith("/networks") ? NETWORK : FILTER;
         JsonMapper mapper = JsonMapper.shared();

@@ -14,7 +14,7 @@ import warren.agent.container.ContainerNames;
 
 /// The running containers, kept current from events. Confined to the Docker loop.
 ///
-/// Inspecting a container blocks while it starts, so each inspection has its own thread.
+/// An inspection blocks while the container is starting, so each inspection has its own thread.
 final class DockerInventory {
     private static final Logger LOG = System.getLogger(DockerInventory.class.getName());
 
@@ -24,10 +24,10 @@ final class DockerInventory {
     private final Map<String, DockerContainer> containers = new HashMap<>();
     private final Set<String> inspecting = new HashSet<>();
 
-    /// Containers that changed during their inspection and need another.
+    /// Containers that changed during their inspection and must be inspected again.
     private final Set<String> stale = new HashSet<>();
 
-    /// Containers found by listing, until all of them have been inspected.
+    /// The containers that a resync has discovered. Cleared once all of them have been inspected.
     private final Set<String> loading = new HashSet<>();
 
     private boolean failed;
@@ -55,8 +55,8 @@ final class DockerInventory {
         return failed;
     }
 
-    /// Events that also occur during Docker's shutdown are applied without a request, which under
-    /// socket activation would start Docker again.
+    /// Events that also occur during Docker's shutdown are applied without a request to Docker,
+    /// because under socket activation a request would start Docker again.
     void apply(DockerEvent event) {
         String id = event.container();
         loading.remove(id);
@@ -86,8 +86,8 @@ final class DockerInventory {
         containers.forEach(
                 (id, container) -> {
                     Map<String, ContainerNames> own = snapshot.of(container);
-                    // A container that is also on a bridge keeps its stored names until its
-                    // neighbours are known.
+                    // A container that is also on a bridge keeps its stored names until the other
+                    // containers on that bridge have been inspected.
                     if (!loading.contains(id) || own.size() == container.endpoints().size()) {
                         names.putAll(own);
                     }

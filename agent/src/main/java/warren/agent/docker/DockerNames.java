@@ -20,7 +20,7 @@ final class DockerNames {
 
     private final Set<String> warrenKeys;
 
-    /// The members of each non-Warren network, by its name.
+    /// The members of each non-Warren network, by network name.
     private final Map<String, List<Member>> members = new HashMap<>();
 
     /// @param warrenKeys the keys of the endpoints that are on Warren networks
@@ -55,8 +55,9 @@ final class DockerNames {
         return names;
     }
 
-    /// Omits `NAME.NETWORK`: Docker too prefers a container with exactly that name, and the
-    /// resolver forwards the query if there is none.
+    /// The names that a client must look up in Docker's resolver. Omits names of the form
+    /// `NAME.NETWORK`: Docker too prefers a container with exactly that name, and Warren's resolver
+    /// forwards the query if no such container exists.
     private Set<String> engineNames(DockerContainer client) {
         Set<String> networks = new HashSet<>();
         Set<String> warrenLinks = new HashSet<>();

@@ -34,18 +34,18 @@ final class DockerNetworks {
         this.named = new NamedDockerNetworks(docker, cluster.network());
     }
 
-    /// The problems of the last [#reconcile], by network name. Any thread.
+    /// The problems of the last [#reconcile], by network name. May be called from any thread.
     Map<String, Finding> problems() {
         return problems;
     }
 
-    /// Any thread.
+    /// Docker's networks, of all drivers. May be called from any thread.
     List<LocalNetwork> list() throws IOException {
         return named.list();
     }
 
-    /// Creates the default network and the named ones, and removes obsolete ones. A named network
-    /// that Docker refuses is only recorded in [#problems].
+    /// Creates the default network and the named networks, and removes obsolete networks. A named
+    /// network that Docker refuses is only recorded in [#problems].
     void reconcile() throws IOException {
         Map<String, Finding> found = new TreeMap<>();
         try {
@@ -82,7 +82,7 @@ final class DockerNetworks {
         }
     }
 
-    /// Removes all of Warren's networks, or none if one is in use.
+    /// Removes all of Warren's networks. Removes nothing if any of them is in use.
     void removeAll() throws IOException {
         List<String> ours =
                 docker.networks(NAME).stream()
@@ -115,7 +115,7 @@ final class DockerNetworks {
         return network.body().at("/IPAM/Config/0/Subnet").stringValue("");
     }
 
-    /// Specifies a subnet, because Docker accepts `--ip` only on networks that have one.
+    /// Specifies a subnet, because Docker accepts `--ip` only on networks with a configured subnet.
     private void create() throws IOException {
         String request =
                 """

@@ -46,7 +46,7 @@ final class DockerPlugin {
     /// As many digits of an id as Docker itself shows.
     private static final int ID_LENGTH = 12;
 
-    /// The address space of our pools.
+    /// The IPAM address space of Warren's address pools.
     private static final String SPACE = "warren";
 
     private static final int TCP = 6;
@@ -57,7 +57,7 @@ final class DockerPlugin {
     private final LeaseMatcher leases;
     private final Executor background;
 
-    /// The sandboxes that are not complete yet, by their endpoint's key.
+    /// The sandboxes whose network setup is not complete yet, by their endpoint's key.
     private final Map<String, DockerSandbox> starting = new ConcurrentHashMap<>();
 
     /// The options that Join needs, but that Docker sends only with CreateEndpoint.
@@ -185,8 +185,8 @@ final class DockerPlugin {
             address = attachments.reservePreferred(key, network, preferred);
         } else {
             IpAddress fixed = IpPrefix.parse(wanted).address();
-            // Its aliases are unknown until it runs, so only the address's last container may skip
-            // the wait.
+            // A container's aliases are unknown until it runs. So only the container that last had
+            // this address may skip the wait for other nodes to give back their grants.
             if (attachments.granted().contains(fixed)
                     && !leases.starting(name, attachments.leases(network)).contains(fixed)) {
                 attachments.awaitRecall(fixed, null);
@@ -345,8 +345,8 @@ final class DockerPlugin {
         return ports;
     }
 
-    /// Docker 28 and later calls this after it has configured the interface, and before it starts
-    /// the container's process.
+    /// Docker 28 and later requests the endpoint's information after it has configured the
+    /// interface, and before it starts the container's process.
     private String endpointInfo(JsonNode request) {
         DockerSandbox sandbox = starting.get(key(request.path("EndpointID").stringValue("")));
         if (sandbox != null) {
@@ -355,8 +355,9 @@ final class DockerPlugin {
         return "{\"Value\":{}}";
     }
 
-    /// Leaves the isolated networks, the last quarter, out of the default one. Docker refuses to
-    /// add an address that one of the container's routes already covers.
+    /// The prefixes to route for a network. The default network's prefixes omit the last quarter of
+    /// the overlay, which holds the isolated networks. Docker refuses to add an address that one of
+    /// the container's routes already covers.
     private static List<IpPrefix> ownPrefixes(ContainerNetwork network) {
         IpPrefix all = network.prefix();
         if (network.setAside() == null) {

@@ -23,14 +23,14 @@ final class DockerRecovery {
     private final Attachments attachments;
     private final Executor background;
 
-    /// The keys held when the agent started.
+    /// The keys of the addresses that were reserved for Docker when the agent started.
     private final Set<String> inherited;
 
     private boolean hasRun;
     private final OrphanTimer addresses = new OrphanTimer(TimeUnit.MINUTES.toNanos(1));
 
-    /// Docker asks for a link, then takes minutes to publish a thousand ports, and lists the
-    /// container only after that.
+    /// Addresses with a link get a longer timeout. After asking for the link, Docker can take
+    /// minutes to publish a thousand ports, and lists the container only afterwards.
     private final OrphanTimer links = new OrphanTimer(TimeUnit.HOURS.toNanos(1));
 
     /// Must be created before the driver serves its first call.
@@ -68,7 +68,7 @@ final class DockerRecovery {
         }
     }
 
-    /// If Docker starts before the agent, it fails to restart containers and does not retry.
+    /// If Docker starts before the agent, Docker fails to restart containers and does not retry.
     private void retryRestart(JsonNode containers) throws IOException {
         Set<String> networks =
                 docker.networks(DockerEngine.NAME).stream()

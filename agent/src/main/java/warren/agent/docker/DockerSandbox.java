@@ -26,8 +26,8 @@ import warren.net.IpPrefix;
 /// Completes the network of a starting container with what a driver cannot ask Docker for: the
 /// [LocalSubnet] and the [PublishedPortRules]. Thread-safe.
 ///
-/// Docker cannot be given the netmask. It refuses an address whose subnet overlaps one of the
-/// container's routes, and the default network's subnet contains the isolated ones.
+/// Docker cannot be given the netmask. Docker refuses an address whose subnet overlaps one of the
+/// container's routes, and the default network's subnet contains the isolated subnets.
 final class DockerSandbox {
     private static final Logger LOG = System.getLogger(DockerSandbox.class.getName());
 
@@ -61,7 +61,8 @@ final class DockerSandbox {
         this.pendingRules = rules;
     }
 
-    /// Does what Docker's progress allows. A failure is logged, and the container starts anyway.
+    /// Performs the setup steps for which Docker has already prepared the namespace. A failure is
+    /// logged, and the container starts anyway.
     ///
     /// @return whether nothing is left to do
     synchronized boolean advance() {
@@ -119,7 +120,8 @@ final class DockerSandbox {
         }
     }
 
-    /// False until Docker has added the addresses and, after them, the routes.
+    /// Gives the container's addresses the netmask of their network. Returns false until Docker has
+    /// added the addresses and, after them, the routes.
     private boolean addSubnet(Rtnetlink inside) throws IOException {
         List<Route> routes = inside.routes(RouteFilter.all(Family.INET));
         List<AssignedAddress> addresses = inside.addresses();
@@ -133,7 +135,8 @@ final class DockerSandbox {
         if (!present.containsAll(routed)) {
             return false;
         }
-        // In this order, because a link that loses its last IPv4 address loses its routes.
+        // Add the new address before deleting the old address, because a link that loses its last
+        // IPv4 address loses its routes.
         inside.addressAdd(LocalSubnet.address(link, container.address(), subnets.getFirst()));
         inside.addressDelete(ipv4);
         for (IpPrefix prefix : routed) {

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// [#close].
 ///
 /// Under socket activation, connecting starts a daemon that is stopped or shutting down. So this
-/// connects only after a new daemon has appeared or the driver has been called.
+/// class connects only after a new daemon has appeared or the driver has been called.
 final class DockerSubscription implements Closeable {
     private static final Logger LOG = System.getLogger(DockerSubscription.class.getName());
 
     static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// A daemon that outlives its stream by this long is not shutting down: systemd allows 90 s.
+    /// A daemon that still runs this long after its event stream ended is not shutting down:
+    /// systemd allows 90 s for a shutdown.
     private static final long SHUTDOWN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final DockerApi docker;
@@ -65,12 +66,14 @@ final class DockerSubscription implements Closeable {
         return stopped;
     }
 
-    /// Docker has done something that it does not do while shutting down.
+    /// Notes that connecting is safe, because Docker has done something that it does not do while
+    /// shutting down.
     void dockerIsActive() {
         active = !connected;
     }
 
-    /// Connects if that is needed and safe. Call it every [#RETRY_NANOS] while disconnected.
+    /// Connects if the stream is closed and connecting would not start Docker. Call this method
+    /// every [#RETRY_NANOS] while disconnected.
     void maintain(long nowNanos) throws IOException {
         if (ended) {
             ended = false;

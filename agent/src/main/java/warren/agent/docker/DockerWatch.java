@@ -30,10 +30,12 @@ import warren.control.Finding;
 final class DockerWatch implements Loop.TimerHandler, Closeable {
     private static final Logger LOG = System.getLogger(DockerWatch.class.getName());
 
-    /// Docker drops events for a subscriber that falls behind.
+    /// The interval between resyncs, which are needed because Docker drops events for a subscriber
+    /// that falls behind.
     private static final long RESYNC_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /// The interval after a failure, or while an address belongs to no known container.
+    /// The interval between resyncs after a failure, or while an address belongs to no known
+    /// container.
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final DockerApi docker;
@@ -44,14 +46,15 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private final DockerInventory inventory;
     private final DockerRecovery recovery;
 
-    /// Unlike the loop's queue this drops nothing, and a burst leads to one update of the names.
+    /// Tasks for the next [#run]. Unlike the loop's own queue, this queue drops nothing, and a
+    /// burst of events leads to a single update of the names.
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
     private boolean resyncNow;
     private boolean networksDue;
     private long resyncNanos;
 
-    /// When every address was last accounted for, or a resync last tried to achieve that.
+    /// The last time at which every address belonged to a known container, or a resync ran.
     private long consistentNanos;
     private boolean consistent;
     private boolean networksFailed;
@@ -59,7 +62,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
-    /// @param reconcileNetworks returns false if it is busy and must be called again
+    /// @param reconcileNetworks returns false if another operation holds the lock, so that the call
+    ///     must be repeated
     DockerWatch(
             DockerApi docker,
             Attachments attachments,
@@ -98,8 +102,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         return subscription.isDockerStopped();
     }
 
-    /// Reports containers that run without their rule: it is a label, an older version attached
-    /// them, or `rules.json` was lost.
+    /// Reports containers that run without their access rule: the rule was given as a label, an
+    /// older version attached the container, or `rules.json` was lost.
     List<Finding> ignoredRules(List<Container> attached) {
         return attached.stream()
                 .filter(it -> it.rule() == null)

@@ -17,16 +17,16 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.container.Lease;
 import warren.net.IpAddress;
 
-/// Finds the previous address of the container for which Docker requests one. Thread-safe.
+/// Finds the previous address of the container for which Docker requests an address. Thread-safe.
 ///
-/// Docker 29 names the container in the request. Older versions do not, but they hold its lock, so
-/// a container that can be inspected during the request is not the one. A wrong guess among the
-/// others costs only a changed address.
+/// Docker 29 names the container in the request. Older versions do not, but they hold the
+/// container's lock during the request. So a container that can be inspected meanwhile is not the
+/// requester. A wrong guess among the remaining containers only changes the requester's address.
 record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     static final Duration INSPECT_TIMEOUT = Duration.ofMillis(200);
     private static final int MAX_INSPECTIONS = 32;
 
-    /// An invalid name. Inspecting it shows whether the API responds at all.
+    /// An invalid container name. Inspecting this name shows whether the API responds at all.
     private static final String NO_CONTAINER = "-";
 
     private enum State {
@@ -42,8 +42,8 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
         // A starting daemon answers nothing, and restarts the containers that stopped last.
         List<Lease> ordered = owners.get(NO_CONTAINER) == State.LOCKED ? leases.reversed() : leases;
         List<IpAddress> addresses = new ArrayList<>(locked(owners, ordered));
-        // A running owner took another's address. Completing the swap keeps a service's address
-        // set.
+        // If a lease's owner is already running, it took another container's address. Offering its
+        // old address completes the swap, so that a service keeps the same set of addresses.
         for (Lease lease : leases.reversed()) {
             if (lease.owner().isEmpty() || owners.get(lease.owner()) == State.RUNNING) {
                 addresses.add(lease.address());
@@ -52,8 +52,9 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
         return addresses;
     }
 
-    /// Like [#guess], but offers a granted address only if the request is certainly from its
-    /// previous container. Another container would be quarantined there.
+    /// Like [#guess], but offers a granted address only if the request is certainly from the
+    /// container that last had the address. Any other container would be quarantined at that
+    /// address.
     ///
     /// @param name the container's name; empty if Docker sent none
     List<IpAddress> match(String name, List<Lease> leases, Set<IpAddress> granted)
@@ -81,7 +82,9 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
         return name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
     }
 
-    /// The timeout restarts with each response, so that a busy daemon is not mistaken for a lock.
+    /// Inspects the owners of the newest leases; an owner whose inspection times out counts as
+    /// locked. The timeout restarts with each response, so that a busy daemon is not mistaken for a
+    /// locked container.
     private Map<String, State> probe(List<Lease> leases) throws IOException {
         Map<String, State> owners = new HashMap<>();
         leases.reversed().stream()

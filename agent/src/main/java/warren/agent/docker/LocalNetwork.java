@@ -7,8 +7,9 @@ import warren.cluster.node.OverlayNetwork;
 
 /// A network in this node's Docker.
 ///
-/// @param subnet the number of its isolated subnet; 0 if it is not an isolated Warren network
-/// @param managed whether the agent created it for a named network
+/// @param subnet the number of the network's isolated subnet; 0 if this is not an isolated Warren
+///     network
+/// @param managed whether the agent created this Docker network for a named network
 record LocalNetwork(String id, String name, int subnet, boolean internal, boolean managed) {
     /// The Docker label of managed networks.
     static final String LABEL = "warren.managed";

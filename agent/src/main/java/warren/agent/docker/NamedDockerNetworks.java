@@ -18,8 +18,9 @@ import warren.cluster.network.NetworkTable;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.Finding;
 
-/// Makes Docker's networks match the network table. It removes only networks that it created, and
-/// only if the table contradicts them. Called under [DockerEngine]'s lock.
+/// Makes Docker's networks match the network table. Removes a network only if the agent created
+/// that network and the table's entry for its name no longer matches. Called under [DockerEngine]'s
+/// lock.
 record NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
     /// @param problems by network name
     /// @param reserved the subnets that Docker has outside the table, see [Reservation#subnets]

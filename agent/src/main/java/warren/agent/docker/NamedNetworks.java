@@ -64,7 +64,8 @@ public final class NamedNetworks implements Feature {
         return report(replica.table().definitions().stream().map(this::describe).toList());
     }
 
-    /// Idempotent. If Docker is enabled on this node, it has the network when this returns.
+    /// Idempotent. If Docker is enabled on this node, the network exists in Docker when this method
+    /// returns.
     private synchronized NetworkReport create(NetworkRequest request) throws IOException {
         String name = validName(request);
         SubnetUsage usage = usage();

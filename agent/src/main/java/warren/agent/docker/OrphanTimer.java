@@ -12,8 +12,8 @@ final class OrphanTimer {
     private final long timeoutNanos;
     private final Map<String, Long> since = new HashMap<>();
 
-    /// @param timeoutNanos the grace period: an engine lists a container only some time after it
-    ///     has requested the address
+    /// @param timeoutNanos the grace period: an engine lists a container only some time after
+    ///     requesting the container's address
     OrphanTimer(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }

@@ -32,7 +32,8 @@ record SubnetUsage(
         Map<NodeId, List<NamedAddress>> names,
         List<IpAddress> attached,
         List<LocalNetwork> local) {
-    /// The subnet for a new network. A manually created network with that name keeps its subnet.
+    /// The subnet for a new network. A manually created network with the requested name keeps its
+    /// subnet.
     int choose(NetworkRequest request) throws RefusedException {
         int requested = requested(request);
         for (LocalNetwork network : local) {
@@ -53,7 +54,7 @@ record SubnetUsage(
         return requested;
     }
 
-    /// The number of the requested subnet; 0 for any.
+    /// The number of the requested subnet; 0 if the request names no subnet.
     int requested(NetworkRequest request) throws RefusedException {
         String subnet = request.subnet();
         int number = subnet == null ? 0 : overlay.isolatedNumber(subnet);
@@ -111,7 +112,8 @@ record SubnetUsage(
         return nodes.isEmpty() ? null : "containers or devices on " + String.join(", ", nodes);
     }
 
-    /// Claims outlast containers, so they also reveal recent use by CNI and by older releases.
+    /// Whether any node claims addresses in the subnet. Claims outlast containers, so claims also
+    /// reveal recent use by CNI and by older releases.
     private boolean isClaimed(int subnet) {
         return Stream.concat(Stream.of(view.own()), peers().stream())
                 .flatMap(record -> record.content().claims().stream())

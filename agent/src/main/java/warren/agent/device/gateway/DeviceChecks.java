@@ -22,7 +22,7 @@ import warren.net.Endpoint;
 /// @param port the UDP port for devices
 public record DeviceChecks(
         Host host, DeviceSessions sessions, LastEndpoints endpoints, Loop.Task observe, int port) {
-    /// Leaves time to respond to the member that asks.
+    /// Short enough to leave time for the response to the node that requested the check.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
 
     /// A device must answer most of the small pings. With more loss, TCP transfers stall.
@@ -30,16 +30,17 @@ public record DeviceChecks(
 
     private static final int MOST = SMALL_PINGS / 2 + 1;
 
-    /// Several, so that chance loss is not reported as a size limit.
+    /// Several large pings are sent, so that random packet loss is not reported as a size limit.
     private static final int LARGE_PINGS = 3;
 
     /// A device as its gateway sees it.
     ///
-    /// @param connected describes it if there is no problem
+    /// @param connected the description of the device to show if there is no problem
     public record State(String connected, @Nullable Finding finding) {}
 
-    /// @param testable whether it accepts packets from this node's address
-    /// @param target whether it has to answer pings. A device that only sends need not
+    /// @param testable whether the device accepts packets from this node's address
+    /// @param target whether the device is the destination, and so has to answer pings. A device
+    ///     that only sends traffic may ignore pings
     public State state(Device device, boolean testable, boolean target) throws IOException {
         observe.run();
         DeviceSessions.Session session = sessions.of(device);
@@ -96,7 +97,8 @@ public record DeviceChecks(
                 + " at the `Endpoint` in its file reaches its gateway";
     }
 
-    /// Only a handshake proves that the port is reachable.
+    /// Checks the UDP port for devices. Only a device's handshake proves that the port is
+    /// reachable.
     public CheckResult port(List<Device> devices) {
         long connected =
                 devices.stream().filter(it -> sessions.of(it).isConnected(host.instant())).count();

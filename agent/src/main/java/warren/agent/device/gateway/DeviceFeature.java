@@ -41,8 +41,8 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
-/// Implements `warren device`. Thread-safe. Changes are serialized, so that a check still holds
-/// when its device is saved.
+/// Implements `warren device`. Thread-safe. Changes are serialized, so that the checks on a new
+/// device still hold when the device is saved.
 public record DeviceFeature(
         NodeCore core,
         GatewayStep gateway,
@@ -82,10 +82,12 @@ public record DeviceFeature(
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// For the first sync after a start, which brings other nodes' networks and names.
+    /// How long to wait for the first sync after a start, which brings other nodes' networks and
+    /// names.
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// The process that served the last device may still be exiting.
+    /// How long to wait for the devices' port to become free. The process that served the last
+    /// device may still be exiting.
     private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Override
@@ -106,7 +108,7 @@ public record DeviceFeature(
                 port());
     }
 
-    /// Changes nothing if it fails.
+    /// Adds a device. A failed request changes nothing.
     private synchronized NewDevice add(DeviceRequest request) throws IOException {
         core.rejoiner().requireMember();
         String name = DeviceRequests.name(request);
@@ -186,8 +188,9 @@ public record DeviceFeature(
         }
     }
 
-    /// Leaves nothing behind unless the device can connect. No step that can fail may follow,
-    /// because the device's private key would be lost.
+    /// Reserves an address, then saves and connects the device. Rolls back if a step fails. The
+    /// caller must do nothing afterwards that can fail, because the device's private key would be
+    /// lost.
     private Device admit(
             String name, PublicKey key, ContainerNetwork network, @Nullable Duration ttl)
             throws IOException {

@@ -21,8 +21,8 @@ import warren.control.text.UserText;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
-/// Checks the fields of a request for a new device. Errors never repeat a key, which may be a
-/// private one.
+/// Checks the fields of a request for a new device. Errors never repeat a key, because the user may
+/// have given a private key by mistake.
 final class DeviceRequests {
     private DeviceRequests() {}
 
@@ -44,7 +44,8 @@ final class DeviceRequests {
             throw Refusal.of("the public key is malformed: " + e.getMessage(), hint);
         }
         byte[] bytes = key.toBytes();
-        // No key has the top bit set, and a point of small order fails every handshake.
+        // No valid public key has the top bit set, and a point of small order fails every
+        // handshake.
         if (bytes[X25519.LENGTH - 1] < 0
                 || !new X25519().agree(bytes, bytes, new byte[X25519.LENGTH])) {
             throw Refusal.of("that is not a WireGuard public key", hint);
@@ -61,7 +62,7 @@ final class DeviceRequests {
         return seconds == null ? null : Duration.ofSeconds(seconds);
     }
 
-    /// Rounded up to a whole second.
+    /// The time at which a device expires, rounded up to a whole second.
     static Instant expiry(Instant now, Duration ttl) {
         return now.plus(ttl).plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
     }
@@ -94,7 +95,8 @@ final class DeviceRequests {
         return new ContainerNetwork(overlay, number);
     }
 
-    /// The network with exactly this name, or else the only one that differs from it just in case.
+    /// The network with exactly this name, or else the only network whose name matches if case is
+    /// ignored.
     private static NetworkEntry.@Nullable Definition definition(String name, NetworkTable table) {
         if (table.get(name) instanceof NetworkEntry.Definition exact) {
             return exact;

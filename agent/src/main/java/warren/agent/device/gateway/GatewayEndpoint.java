@@ -24,9 +24,9 @@ import warren.tunnel.relay.RelayOptions;
 
 /// Where a new device reaches its gateway.
 ///
-/// @param warnings why the device may be unable to reach it there
+/// @param warnings why the device may be unable to reach the gateway at this address
 record GatewayEndpoint(HostPort address, List<String> warnings) {
-    /// @param text as the user gave it; null to choose among this node's addresses
+    /// @param text the endpoint as the user gave it; null to choose among this node's addresses
     static GatewayEndpoint of(@Nullable String text, NodeCore core) throws RefusedException {
         NetworkMap map = core.map().get();
         boolean configured = !core.settings().current().endpoints().isEmpty();
@@ -47,7 +47,8 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
         return endpoint;
     }
 
-    /// A port that looks wrong gets only a warning, because a router may forward it.
+    /// A port that looks wrong gets only a warning, because a router may forward that port to the
+    /// port for devices.
     private static GatewayEndpoint given(String text, NetworkMap map, AgentConfig config)
             throws RefusedException {
         int port = config.services().devicePort();
@@ -62,8 +63,8 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
         return new GatewayEndpoint(address, List.of(warning));
     }
 
-    /// What else Warren uses the port for; null if nothing. Any host counts, because a DNS name or
-    /// a NAT's address may lead to this node.
+    /// What else Warren uses the port for; null if nothing. The address may name any host, because
+    /// a DNS name or a NAT's address may lead to this node.
     private static @Nullable String otherUse(HostPort address, NetworkMap map, AgentConfig config) {
         int port = address.port();
         Endpoint webSocket = config.services().webSocket();

@@ -20,7 +20,8 @@ import warren.net.PublicKey;
 /// notice that the gateway has lost their session, as in a reboot. The gateway then restores the
 /// device's last endpoint and turns on its own keepalive, which makes WireGuard start a handshake.
 public final class GatewayPeers {
-    /// By then the device's old session has expired, so the device starts a handshake itself.
+    /// How long the gateway tries to restore a lost session. After this time the device's old
+    /// session has expired, so the device starts a handshake itself.
     private static final long RECONNECT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private static final int KEEPALIVE_SECONDS = 25;

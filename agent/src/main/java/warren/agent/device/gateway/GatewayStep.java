@@ -35,9 +35,9 @@ import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.PeerState;
 
-/// Keeps the map's devices current, and runs their WireGuard interface while there are any. Its
-/// failures affect only devices, so they do not fail a pass. Confined to the reconcile loop, except
-/// for the methods that return problems.
+/// Keeps the map's devices current, and runs their WireGuard interface while the node has devices.
+/// Failures of this step affect only devices, so they do not fail a pass. Confined to the reconcile
+/// loop, except for the methods that return problems.
 public final class GatewayStep {
     private static final Logger LOG = System.getLogger(GatewayStep.class.getName());
 
@@ -122,7 +122,7 @@ public final class GatewayStep {
         recordSessions(List.of());
         if (tunnel.isStarting() || (link != null && Snapshot.isOurs(link))) {
             tunnel.remove();
-            deleteLink(); // a process takes a moment to exit
+            deleteLink(); // the tunnel process takes a moment to exit
         }
     }
 
@@ -134,8 +134,8 @@ public final class GatewayStep {
     }
 
     /// Removes revoked peers even if the pass has failed before [#apply]. If a peer cannot be
-    /// removed, all devices are disconnected. A pass also fails if the devices' interface holds the
-    /// tunnel's port.
+    /// removed, all devices are disconnected. Also frees the node's tunnel port if the devices'
+    /// interface holds that port, because the conflict makes the pass fail.
     public void afterPass() {
         try {
             if (revoking || mustYieldPort()) {
@@ -150,7 +150,8 @@ public final class GatewayStep {
         }
     }
 
-    /// Why a removed device may still connect, now or after a restart; null if none can.
+    /// Why a removed device may still connect, now or after a restart; null if no removed device
+    /// can.
     @Nullable Finding removalProblem() {
         return revoking ? tunnelProblem : fileProblem;
     }
@@ -175,7 +176,7 @@ public final class GatewayStep {
 
     private void recordSessions(List<PeerState> actual) {
         sessions.update(actual);
-        if (fileProblem == null) { // the devices of a damaged file may return
+        if (fileProblem == null) { // keep the endpoints, as a damaged file may be restored
             endpoints.update(devices.all(), sessions, host.nanoTime());
         }
     }
@@ -189,7 +190,7 @@ public final class GatewayStep {
             DeviceState state = tunnel.state();
             recordSessions(state.peers());
             state.destroy();
-        } catch (IOException e) { // the next pass repairs or reports it
+        } catch (IOException e) { // the next pass repairs or reports the failure
             LOG.log(Level.DEBUG, "cannot read the devices reason={0}", e.getMessage());
         }
     }
@@ -200,12 +201,12 @@ public final class GatewayStep {
         return ProblemCode.DEVICES_FAILED.of(cause.cause(), cause.remedy());
     }
 
-    /// Why the interface does not match the devices; null if it does.
+    /// Why the WireGuard interface does not match the devices; null if it matches.
     @Nullable Finding tunnelProblem() {
         return tunnelProblem;
     }
 
-    /// Why the file does not match the devices; null if it does.
+    /// Why `devices.json` does not match the devices in memory; null if it matches.
     @Nullable Finding fileProblem() {
         return fileProblem;
     }

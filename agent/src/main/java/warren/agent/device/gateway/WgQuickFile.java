@@ -11,10 +11,10 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// A device's configuration. It has only keys that wg-quick and the Android, Apple and Windows apps
-/// all accept, and no comments, which would enlarge its QR code.
+/// A device's configuration. The file has only settings that wg-quick and the Android, Apple and
+/// Windows apps all accept, and no comments, which would enlarge its QR code.
 ///
-/// @param privateKey null if the device has its own
+/// @param privateKey null if the device has generated its own key
 /// @param network the addresses of the device's network
 /// @param searchDomain null if the device keeps its own DNS servers
 public record WgQuickFile(
@@ -24,7 +24,7 @@ public record WgQuickFile(
         @Nullable String searchDomain,
         PublicKey gateway,
         HostPort endpoint) {
-    /// Keeps the device's NAT open, so that containers can connect to it.
+    /// Keeps the device's NAT mapping open, so that containers can connect to the device.
     private static final int KEEPALIVE_SECONDS = 25;
 
     public String text() {
