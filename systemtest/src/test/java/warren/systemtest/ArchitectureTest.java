@@ -85,10 +85,10 @@ final class ArchitectureTest {
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
             agent.diagnostics.why may use problem kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile
-            agent.diagnostics.doctor may use problem kernel firewall device host member map names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
+            agent.diagnostics.doctor may use problem kernel firewall device host member map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach
-            agent.docker may use api problem kernel store firewall container host member map feature reconcile attach
-            agent.diagnostics may use problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor""";
+            agent.docker may use api problem kernel store firewall container host member map feature reconcile attach config
+            agent.diagnostics may use problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor api config kernel container""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");

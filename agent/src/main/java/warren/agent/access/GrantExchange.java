@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import warren.agent.feature.NodeCore;
 import warren.agent.host.AgentSocket;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -43,19 +44,13 @@ public final class GrantExchange {
     private boolean surveyDue;
     private long recalledNanos;
 
-    public GrantExchange(
-            AccessControl access,
-            LiveMap map,
-            Names names,
-            AgentSocket socket,
-            AdmissionGate gate,
-            RandomGenerator random) {
+    public GrantExchange(NodeCore core, AccessControl access, Names names, AdmissionGate gate) {
         this.access = access;
-        this.map = map;
+        this.map = core.map();
         this.names = names;
-        this.socket = socket;
+        this.socket = core.socket();
         this.gate = gate;
-        this.random = random;
+        this.random = core.host().random();
     }
 
     public void namesChanged() {

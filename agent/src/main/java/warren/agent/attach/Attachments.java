@@ -22,6 +22,7 @@ import warren.agent.container.ContainerNames;
 import warren.agent.container.Containers;
 import warren.agent.container.Lease;
 import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -76,13 +77,9 @@ public final class Attachments implements AddressPool, Feature {
     private final AccessControl access;
 
     public Attachments(
-            Host host,
-            LiveMap map,
-            ContainerStep step,
-            Reconciler reconciler,
-            AccessControl access) {
-        this.host = host;
-        this.map = map;
+            NodeCore core, ContainerStep step, Reconciler reconciler, AccessControl access) {
+        this.host = core.host();
+        this.map = core.map();
         this.step = step;
         this.containers = step.containers();
         this.reconciler = reconciler;

@@ -2,7 +2,6 @@
 package warren.agent.diagnostics;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
@@ -23,7 +22,6 @@ import warren.agent.diagnostics.why.PathEndInspector;
 import warren.agent.diagnostics.why.PathExplainer;
 import warren.agent.diagnostics.why.RuleChecks;
 import warren.agent.diagnostics.why.TargetResolver;
-import warren.agent.diagnostics.why.TargetResolver.Target;
 import warren.agent.fastpath.steering.FastPathStep;
 import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
@@ -33,33 +31,19 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
-import warren.agent.problem.CheckResult;
-import warren.agent.problem.Refusal;
 import warren.agent.websocket.EntryDialing;
-import warren.cluster.node.Member;
 import warren.control.Explanation;
-import warren.control.MemberQuestion;
-import warren.control.MemberQuestion.Ask;
-import warren.control.Message;
-import warren.control.WhyRequest;
-import warren.control.api.PingDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 
-/// Implements `warren why`, `ping` and `doctor`, and serves other agents' diagnostic requests.
-/// Changes nothing. Thread-safe; methods block for some seconds.
+/// Connects the parts of `warren why`, `ping` and `doctor`, and serves other agents' diagnostic
+/// requests. Changes nothing. Thread-safe; methods block for some seconds.
 public final class DiagnosticsFeature implements Feature {
-    /// How long to wait for another node to run a complete `why`.
-    private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
     private final LiveMap map;
     private final StatusReport report;
     private final NodeMetrics metrics;
-    private final RuleChecks rules;
     private final RuleList ruleList;
-    private final DiagnosticClient client;
-
-    private final TargetResolver targets;
     private final PathExplainer explainer;
     private final PathPing ping;
     private final PathMatrix matrix;
@@ -84,17 +68,17 @@ public final class DiagnosticsFeature implements Feature {
         this.metrics =
                 new NodeMetrics(core, report, perPeer, new PathTraffic(), fastPath::vxlanBytes);
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);
-        this.client = new DiagnosticClient(host, map, paths, transport);
-        this.rules = new RuleChecks(map, names, client, admissions);
+        var client = new DiagnosticClient(host, map, paths, transport);
+        var rules = new RuleChecks(map, names, client, admissions);
         this.ruleList = new RuleList(host, map, names, client);
         PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
-        this.targets = new TargetResolver(map, gossip, names);
+        var targets = new TargetResolver(map, gossip, names);
         PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
         this.health = new HealthAssessor(core, paths, hostChecks, tester);
         this.explainer =
                 new PathExplainer(
                         host, map, report, inspector, targets, client, tester, health, rules);
-        this.ping = new PathPing(host, map, report, client);
+        this.ping = new PathPing(host, map, report, client, targets);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         var joinPort = new JoinPortCheck(host, map, client);
         this.handler =
@@ -102,16 +86,7 @@ public final class DiagnosticsFeature implements Feature {
                         joinPort, inspector, client, explainer, ping, matrix, rules, ruleList);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
-                new Doctor(
-                        host,
-                        map,
-                        core.filter(),
-                        names,
-                        client,
-                        health,
-                        fastPath::status,
-                        devices,
-                        entryPoint);
+                new Doctor(core, names, client, health, fastPath::status, devices, entryPoint);
     }
 
     @Override
@@ -119,9 +94,9 @@ public final class DiagnosticsFeature implements Feature {
         registry.addRoute(Routes.PEERS, _ -> report.peers());
         registry.addRoute(Routes.ADDRESSES, _ -> new AddressTable(map.get()).report(true));
         registry.addRoute(Routes.RULES, _ -> ruleList.collect());
-        registry.addRoute(Routes.WHY, this::why);
+        registry.addRoute(Routes.WHY, explainer::why);
         registry.addRoute(Routes.MATRIX, matrix::collect);
-        registry.addRoute(Routes.PING, request -> ping(request.node()));
+        registry.addRoute(Routes.PING, request -> ping.ping(request.node()));
         registry.addMetrics(metrics);
     }
 
@@ -131,52 +106,6 @@ public final class DiagnosticsFeature implements Feature {
 
     private byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException {
         return handler.handle(from, request);
-    }
-
-    /// Explains whether one node or container reaches another, and why.
-    private Explanation why(WhyRequest request) throws IOException {
-        Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
-        TargetResolver.Service service = targets.service(request.to());
-        Target end = targets.find(service.name());
-        CheckResult rule = end == null ? null : rules.check(start, end, service.ports());
-        if (rule == null) {
-            return explainPath(start, service.name());
-        }
-        return rule.isBad()
-                ? rules.refusal(rule)
-                : rules.append(explainPath(start, service.name()), rule);
-    }
-
-    private Explanation explainPath(Target start, String to) throws IOException {
-        Member node = start.node();
-        if (node == null) {
-            return explainer.explain(start.address(), to);
-        }
-        String source = start.address() == null ? "" : start.address().toString();
-        MemberQuestion message = MemberQuestion.about(Ask.WHY, source, targets.portable(to));
-        byte[] response = client.request(node, message, REMOTE_WHY_TIMEOUT);
-        if (response != null) {
-            Explanation there = Message.read(Explanation.class, response);
-            return new Explanation(
-                    there.good(),
-                    there.verdict(),
-                    there.steps(),
-                    there.findings().stream()
-                            .map(each -> each.node() == null ? each.on(node.record().name()) : each)
-                            .toList());
-        }
-        Explanation here = explainer.explain(null, node.id().toString());
-        String verdict = "cannot ask " + node.record().name() + ": " + here.verdict();
-        return new Explanation(false, verdict, here.steps(), here.findings());
-    }
-
-    /// Measures the path to a node, or to a container there.
-    private PingDetail ping(String wanted) throws IOException {
-        Target target = targets.resolve(wanted);
-        if (target.node() == null) {
-            throw Refusal.of("that is on the local node", null);
-        }
-        return ping.ping(target.node(), target.address());
     }
 
     /// Checks this machine against the network requirements.

@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.diagnostics.why.TargetResolver;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.MemberQuestion;
@@ -22,11 +24,25 @@ import warren.control.api.PingDetail;
 import warren.net.IpAddress;
 
 /// Measures the latency of the path to a node and of both legs of a relayed path. Thread-safe.
-record PathPing(Host host, LiveMap map, StatusReport report, DiagnosticClient client) {
+record PathPing(
+        Host host,
+        LiveMap map,
+        StatusReport report,
+        DiagnosticClient client,
+        TargetResolver targets) {
     private static final int PINGS = 5;
 
     /// Pinging stops after this many losses in total.
     private static final int LOST = 2;
+
+    /// Measures the path to a node, or to a container there.
+    PingDetail ping(String wanted) throws IOException {
+        TargetResolver.Target target = targets.resolve(wanted);
+        if (target.node() == null) {
+            throw Refusal.of("that is on the local node", null);
+        }
+        return ping(target.node(), target.address());
+    }
 
     /// @param container an address on the peer; null for the peer itself
     PingDetail ping(Member peer, @Nullable IpAddress container) throws IOException {

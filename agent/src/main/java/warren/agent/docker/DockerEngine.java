@@ -24,10 +24,10 @@ import warren.agent.attach.Attachments;
 import warren.agent.container.Container;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
-import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
@@ -70,19 +70,14 @@ public final class DockerEngine implements AutoCloseable, Feature {
     private volatile @Nullable Driver driver;
 
     /// @param apiSocket the `docker-socket` setting
-    public DockerEngine(
-            Host host,
-            NodeFiles files,
-            ClusterDescriptor cluster,
-            Attachments attachments,
-            NetworkReplica replica,
-            @Nullable Path apiSocket) {
-        this.host = host;
-        this.files = files;
-        this.cluster = cluster;
+    public DockerEngine(NodeCore core, Attachments attachments) {
+        this.host = core.host();
+        this.files = core.files();
+        this.cluster = core.cluster();
         this.attachments = attachments;
+        Path apiSocket = core.config().services().dockerSocket();
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
-        this.networks = new DockerNetworks(docker, cluster, replica);
+        this.networks = new DockerNetworks(docker, cluster, core.gossip().networks());
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
         this.plugin = new DockerPlugin(attachments, cluster, leases, background);
     }

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.Ipv6Answers;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsListeners;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
@@ -65,19 +65,14 @@ public final class Names implements AutoCloseable, Feature {
     private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
 
     /// @param admission completes once the access rule at an address is in force for a container
-    public Names(
-            Host host,
-            LiveMap map,
-            GossipLoop gossip,
-            Ipv6Answers ipv6,
-            BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
+    public Names(NodeCore core, BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
             throws IOException {
         this.admission = admission;
-        this.host = host;
-        this.map = map;
+        this.host = core.host();
+        this.map = core.map();
         this.table = new NameTable(map.get());
-        this.gossip = gossip;
-        Zone zone = new Zone(map.get().cluster(), ipv6, new Random());
+        this.gossip = core.gossip();
+        Zone zone = new Zone(core.cluster(), core.config().services().dnsIpv6(), new Random());
         this.queries = new QueryCounter(new Resolver(zone, directory, Resolver.MAX_DELAY));
         this.listeners = host.openDns(queries);
     }

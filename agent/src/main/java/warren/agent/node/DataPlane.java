@@ -99,8 +99,8 @@ final class DataPlane implements Feature {
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
 
         var gate = new AdmissionGate(host, map, core.socket(), access::inForce);
-        names = new Names(host, map, gossip, config.services().dnsIpv6(), gate::await);
-        grants = new GrantExchange(access, map, names, core.socket(), gate, host.random());
+        names = new Names(core, gate::await);
+        grants = new GrantExchange(core, access, names, gate);
 
         trusted =
                 new TrustedSubnets(
@@ -111,7 +111,7 @@ final class DataPlane implements Feature {
         gateway = new GatewayStep(core, containers);
         publisher = new RecordPublisher(core, trusted, containers);
         reconciler = newReconciler(containerStep);
-        attachments = new Attachments(host, map, containerStep, reconciler, access);
+        attachments = new Attachments(core, containerStep, reconciler, access);
         core.socket().subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
     }

@@ -94,14 +94,7 @@ final class NodeComponents {
         reconciler = dataPlane.reconciler;
 
         Attachments attachments = dataPlane.attachments;
-        docker =
-                new DockerEngine(
-                        host,
-                        files,
-                        cluster,
-                        attachments,
-                        gossip.networks(),
-                        services.dockerSocket());
+        docker = new DockerEngine(core, attachments);
         gossip.networks().onChange(docker::wake);
         cni = new CniEngine(files, cluster, attachments);
         devices =
@@ -115,11 +108,11 @@ final class NodeComponents {
         repeatedJoin = new RepeatedJoin(core, reconciler, overlap);
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
+        var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);
         diagnostics =
                 new DiagnosticsFeature(
                         core,
-                        new HostChecks(
-                                host, core.map(), registry, dataPlane.webSockets::entryFailures),
+                        checks,
                         dataPlane.paths,
                         report,
                         dataPlane.names,

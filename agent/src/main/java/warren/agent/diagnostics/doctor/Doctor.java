@@ -18,10 +18,8 @@ import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.RestrictedNetworks;
 import warren.agent.diagnostics.why.PathEndInspector;
 import warren.agent.diagnostics.why.PathVerdict;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.host.Host;
+import warren.agent.feature.NodeCore;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
@@ -45,9 +43,7 @@ import warren.tunnel.relay.RelayOptions;
 /// Reports every health check, and adds the tests that are too expensive for `status`. Changes
 /// nothing. Thread-safe; blocks for some seconds.
 public record Doctor(
-        Host host,
-        LiveMap map,
-        PacketFilter filter,
+        NodeCore core,
         Names names,
         DiagnosticClient client,
         HealthAssessor health,
@@ -59,7 +55,7 @@ public record Doctor(
 
     public Explanation run() {
         HealthReport healthReport = health.reassess();
-        DoctorReport report = new DoctorReport(map.get().own().name());
+        DoctorReport report = new DoctorReport(map().own().name());
         healthReport.local().forEach(report::add);
         PeerCount count = healthReport.count();
         String peers = count.connected() + " of " + count.total() + " peers connected";
@@ -75,30 +71,30 @@ public record Doctor(
 
     private void test(DoctorReport report) {
         if (!report.has(ProblemCode.RULESET_OUTDATED)) {
-            report.testNftables(filter);
+            report.testNftables(core.filter());
         }
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
-            testJoinPort(report, map.get());
-            WebSocketUrl url = map.get().own().entryPoint();
+            testJoinPort(report, map());
+            WebSocketUrl url = map().own().entryPoint();
             if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) {
                 report.add(entryPoint.run(url));
             }
         }
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
-            long ahead = side.clockMillis() - host.instant().toEpochMilli();
+            long ahead = side.clockMillis() - core.host().instant().toEpochMilli();
             Finding skew = PathVerdict.skew(side.node(), ahead);
             report.add(CheckResult.of("clock", "in sync with " + side.node(), skew));
         }
-        report.add(nat(map.get()));
+        report.add(nat(map()));
         if (!report.has(ProblemCode.ROUTE_CONFLICT)) {
-            vxlan(map.get()).forEach(report::addTest);
+            vxlan(map()).forEach(report::addTest);
         }
-        report.add(mtu(map.get()));
+        report.add(mtu(map()));
         FastPathStatus fast = fastPath.get();
         boolean asConfigured = fast.active() || fast.mode().equals("off");
         report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
-        List<Device> all = map.get().local().devices();
+        List<Device> all = map().local().devices();
         if (!all.isEmpty()) {
             report.add(devices.port(all));
         }
@@ -127,7 +123,7 @@ public record Doctor(
     /// Asks other members about this node.
     private <T extends Record & Message> List<T> request(
             List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
-        MemberQuestion request = MemberQuestion.about(ask, map.get().own().id().toString(), target);
+        MemberQuestion request = MemberQuestion.about(ask, map().own().id().toString(), target);
         List<T> responses = new ArrayList<>();
         for (var response : client.requestAll(members, request, DiagnosticClient.REQUEST_TIMEOUT)) {
             try {
@@ -198,7 +194,8 @@ public record Doctor(
         try {
             String address = Message.read(ContainerStatus.class, response.json()).address();
             return address.isEmpty()
-                    || host.isAnswering(IpAddress.parse(address), DiagnosticClient.PING_TIMEOUT);
+                    || core.host()
+                            .isAnswering(IpAddress.parse(address), DiagnosticClient.PING_TIMEOUT);
         } catch (IOException | IllegalArgumentException _) {
             return true; // the member runs another release, so this proves nothing
         }
@@ -220,5 +217,9 @@ public record Doctor(
                 "MTU",
                 path + (connected.size() > 1 ? ", the lowest of all paths" : ""),
                 mtu < HostNetwork.MIN_MTU ? small : null);
+    }
+
+    private NetworkMap map() {
+        return core.map().get();
     }
 }

@@ -8,9 +8,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import warren.agent.feature.Check;
+import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
-import warren.agent.host.Host;
-import warren.agent.map.LiveMap;
 import warren.agent.problem.CheckResult;
 import warren.agent.websocket.EntryFailure;
 import warren.control.Finding;
@@ -18,7 +17,7 @@ import warren.control.Finding;
 /// Groups the findings that features report about this host into one result per [Check].
 /// Thread-safe.
 public record HostChecks(
-        Host host, LiveMap map, Registry registry, Supplier<List<EntryFailure>> entryFailures) {
+        NodeCore core, Registry registry, Supplier<List<EntryFailure>> entryFailures) {
     /// This text is narrow because the drop counters do not cover the join and relay ports.
     public static final String NO_DROPS =
             "no recent drops of tunnel or container traffic were counted";
@@ -34,10 +33,10 @@ public record HostChecks(
                     case STATE -> "the state directory is writable";
                     case AGENT ->
                             "links, routes and peers are in place; WireGuard: "
-                                    + host.tunnel().kind();
+                                    + core.host().tunnel().kind();
                     case MEMBER -> "no conflicts of secrets, keys, names or versions";
                     case ENDPOINT ->
-                            "this host advertises " + map.get().own().content().endpoints();
+                            "this host advertises " + core.map().get().own().content().endpoints();
                     case ROUTES -> "no other route takes overlay traffic";
                     case FIREWALL -> NO_DROPS;
                     case CONNTRACK -> conntrack(found);
@@ -50,7 +49,7 @@ public record HostChecks(
 
     private String conntrack(List<Finding> found) {
         try {
-            Stream.ofNullable(host.conntrack().problem()).forEach(found::add);
+            Stream.ofNullable(core.host().conntrack().problem()).forEach(found::add);
             return "the table is not full";
         } catch (IOException e) {
             return "not checked: " + e.getMessage();

@@ -5,6 +5,7 @@ import static warren.agent.diagnostics.remote.DiagnosticClient.PING_TIMEOUT;
 import static warren.agent.diagnostics.remote.DiagnosticClient.REQUEST_TIMEOUT;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +39,11 @@ import warren.cluster.node.MemberState;
 import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
 import warren.control.Finding;
+import warren.control.MemberQuestion;
+import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.Step;
+import warren.control.WhyRequest;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -55,6 +59,8 @@ public record PathExplainer(
         PeerTester tester,
         HealthAssessor health,
         RuleChecks rules) {
+    /// How long to wait for another node to run a complete `why`.
+    private static final Duration REMOTE_WHY_TIMEOUT = Duration.ofSeconds(4);
 
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
@@ -70,6 +76,45 @@ public record PathExplainer(
                     ProblemCode.NO_ENTRY_POINT,
                     ProblemCode.NO_UNDERLAY_ROUTE,
                     ProblemCode.SECRET_OUTDATED);
+
+    /// Explains whether one node or container reaches another, and why.
+    public Explanation why(WhyRequest request) throws IOException {
+        Target start = request.from() == null ? Target.LOCAL_NODE : targets.resolve(request.from());
+        TargetResolver.Service service = targets.service(request.to());
+        Target end = targets.find(service.name());
+        CheckResult rule = end == null ? null : rules.check(start, end, service.ports());
+        if (rule == null) {
+            return explainPath(start, service.name());
+        }
+        return rule.isBad()
+                ? rules.refusal(rule)
+                : rules.append(explainPath(start, service.name()), rule);
+    }
+
+    /// Asks the node on which the path starts.
+    private Explanation explainPath(Target start, String to) throws IOException {
+        Member node = start.node();
+        if (node == null) {
+            return explain(start.address(), to);
+        }
+        String source = start.address() == null ? "" : start.address().toString();
+        MemberQuestion message =
+                MemberQuestion.about(MemberQuestion.Ask.WHY, source, targets.portable(to));
+        byte[] response = client.request(node, message, REMOTE_WHY_TIMEOUT);
+        if (response != null) {
+            Explanation there = Message.read(Explanation.class, response);
+            return new Explanation(
+                    there.good(),
+                    there.verdict(),
+                    there.steps(),
+                    there.findings().stream()
+                            .map(each -> each.node() == null ? each.on(node.record().name()) : each)
+                            .toList());
+        }
+        Explanation here = explain(null, node.id().toString());
+        String verdict = "cannot ask " + node.record().name() + ": " + here.verdict();
+        return new Explanation(false, verdict, here.steps(), here.findings());
+    }
 
     /// @param source a container of this node; null for the node itself
     /// @param to a node, a container or an address
