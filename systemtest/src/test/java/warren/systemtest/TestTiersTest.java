@@ -54,7 +54,8 @@ final class TestTiersTest {
     @Test
     void theQuickTierIsMavensDefaultAndInstallsNoTestTools() {
         assertEquals(
-                run(". ../scripts/build.sh; echo \"[$(pom_property . test.excludedGroups)]\""),
+                run(
+                        ". ../scripts/build.sh; echo \"[$(pom_property . test.excludedGroups | head -n 1)]\""),
                 run("ready_for_tests() { exit 1; }; test_command --quick"));
     }
 
