@@ -69,7 +69,6 @@ public final class DockerEngine implements AutoCloseable, Feature {
     /// Null unless the driver is being served. Replaced under the lock.
     private volatile @Nullable Driver driver;
 
-    /// @param apiSocket the `docker-socket` setting
     public DockerEngine(NodeCore core, Attachments attachments) {
         this.host = core.host();
         this.files = core.files();
