@@ -137,7 +137,11 @@ final class ReportJudge {
         for (Flow direction : List.of(flow, flow.reversed())) {
             String node = direction.from().node();
             if (isJudged(node) && new Policy(world).allows(direction) && !isNew(direction.to())) {
-                Explanation why = why(direction);
+                // A device that only sends need not answer pings. If the other end cannot be asked,
+                // the gateway is asked about the device as a target instead.
+                Workload from = direction.from();
+                boolean onlyGateway = looksSwitchedOff(from) && !isJudged(direction.to().node());
+                Explanation why = why(onlyGateway ? new Flow(from, from) : direction);
                 verdicts.add(why.verdict());
                 // A rule whose client is unconfirmed refuses only connections to its container.
                 boolean mayWork =
