@@ -53,8 +53,8 @@ record Blame(World world) {
                     case "no-relay" -> !node.isPublic();
                     case "udp-blocked" ->
                             !node.usesUdp() || peer.filter(it -> !it.usesUdp()).isPresent();
-                    // An older agent answers probes although its tunnel has no port.
-                    case "tunnel-filtered" -> peer.filter(this::isOlderWithoutPort).isPresent();
+                    // An older agent answers probes although its tunnel is frozen or has no port.
+                    case "tunnel-filtered" -> peer.filter(this::isOlderWithoutTunnel).isPresent();
                     case "websocket-unreachable" ->
                             world.nodes().stream()
                                     .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
@@ -65,13 +65,14 @@ record Blame(World world) {
                 };
     }
 
-    private boolean isOlderWithoutPort(Node node) {
+    private boolean isOlderWithoutTunnel(Node node) {
         return world.isOlder(node.name())
                 && world.faults().stream()
                         .anyMatch(
                                 it ->
                                         it.node().equals(node.name())
-                                                && it.injects(FaultKind.TAKE_TUNNEL_PORT));
+                                                && (it.injects(FaultKind.TAKE_TUNNEL_PORT)
+                                                        || it.injects(FaultKind.FREEZE_TUNNEL)));
     }
 
     /// Whether a finding is true although no fault is active.
