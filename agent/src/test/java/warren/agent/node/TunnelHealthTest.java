@@ -75,6 +75,19 @@ class TunnelHealthTest {
     }
 
     @Test
+    void whyTestsLargePacketsAlthoughThePeersAgentIsStopped() throws IOException {
+        b.attach();
+        pass(5);
+        var request = new WhyRequest(null, b.container().toString());
+        b.kill();
+        assertTrue(a.daemon().call(Routes.WHY, request).good());
+
+        agents.network().filterTunnels(1300);
+        var why = a.daemon().call(Routes.WHY, request);
+        assertEquals("mtu-black-hole", why.findings().getFirst().code(), why::verdict);
+    }
+
+    @Test
     void whyForAnUnknownNameMentionsUnreachablePeers() {
         agents.network().filterTunnels(0);
         pass(30);

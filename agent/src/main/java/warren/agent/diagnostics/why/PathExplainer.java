@@ -259,10 +259,7 @@ public record PathExplainer(
             evidence = tester.test(evidence.silentPeer(), target);
         }
         // The first large packet may have been lost by chance, or sent before the handshake.
-        boolean passesLarge =
-                isTrue(large)
-                        || (evidence.has(PeerEvidence.Fact.AGENT_REPLY)
-                                && client.echoes(peer, size, REQUEST_TIMEOUT));
+        boolean passesLarge = isTrue(large) || passesLarge(peer, evidence, size);
         HealthReport healthReport = health.assessWith(evidence);
         List<Finding> local = new ArrayList<>(CheckResult.findingsOf(healthReport.local()));
         local.addAll(healthReport.tolerated());
@@ -288,6 +285,14 @@ public record PathExplainer(
         return source != null && map.get().device(source) != null
                 ? requireConnected(result, ownEnd)
                 : result;
+    }
+
+    /// Without the peer's agent, only its kernel can reply.
+    private boolean passesLarge(Member peer, PeerEvidence evidence, int payloadSize) {
+        return evidence.has(PeerEvidence.Fact.AGENT_REPLY)
+                ? client.echoes(peer, payloadSize, REQUEST_TIMEOUT)
+                : evidence.isConnected()
+                        && host.ping(peer.address(), 3, 1, payloadSize + HEADERS, PING_TIMEOUT) > 0;
     }
 
     /// Whether the target is meant to answer a ping. If not, only the target's node can test it.

@@ -114,12 +114,16 @@ public record PathVerdict(
                 || peer.has(Fact.LOSSY)) {
             return Objects.requireNonNull(silence);
         }
-        if (agent && !path.large) {
+        if (!path.large) {
             return ProblemCode.MTU_BLACK_HOLE.of(
                     "small packets pass, but those of "
                             + Math.max(path.mtu, HostNetwork.MIN_MTU)
                             + " bytes are lost (path MTU black hole)",
-                    "Warren adapts within seconds of traffic, so try again; if it persists, allow ICMP \"fragmentation needed\" and fragments between the nodes");
+                    agent
+                            ? "Warren adapts within seconds of traffic, so try again; if it persists, allow ICMP \"fragmentation needed\" and fragments between the nodes"
+                            : "start the agent of "
+                                    + peer.name()
+                                    + ", so that Warren can adapt the MTU");
         }
         String address = target;
         // A device can answer this node's ping, and yet fail its gateway's test with large packets.
@@ -211,10 +215,8 @@ public record PathVerdict(
         boolean agent = peer.has(Fact.AGENT_REPLY);
         List<CheckResult> steps = new ArrayList<>();
         steps.add(answers("agent", "the agent of " + peer.name(), agent));
-        if (agent) {
-            String packets = "packets of " + path.mtu + " bytes";
-            steps.add(result("tunnel", path.large, packets + " pass", packets + " are lost"));
-        }
+        String packets = "packets of " + path.mtu + " bytes";
+        steps.add(result("tunnel", path.large, packets + " pass", packets + " are lost"));
         if (target != null) {
             steps.add(
                     path.pinged
