@@ -113,7 +113,8 @@ system_lane() {
 
 module_lane() {
     local setting
-    lower_priority
+    # Beside the long system tests, a low priority would delay the tunnel's tests beyond WireGuard's timeouts.
+    [[ $all ]] || lower_priority
     step "Maven (modules)" maven_tests -pl '!systemtest' "${maven_arguments[@]}"
     for setting in WARREN_AEAD=jce WARREN_AEAD=libcrypto WARREN_AEAD=ipsec-mb WARREN_OFFLOADS=none; do
         only_with_all step "tunnel with $setting" tunnel_tests "$setting"
