@@ -178,7 +178,9 @@ record PeerCause(
             return unresolved(peer.unresolved().getFirst());
         }
         if (remote != null) {
-            return pathBlocked(remote, port);
+            return peer.has(Fact.BOTH_BEHIND_NAT) && !peer.silentRelays().isEmpty()
+                    ? relaySilent(ProblemCode.NO_RELAY)
+                    : pathBlocked(remote, port);
         }
         if (peer.has(Fact.JOIN_PORT_OPEN)) {
             return ProblemCode.UDP_BLOCKED.of(
@@ -195,12 +197,16 @@ record PeerCause(
                             + (isGone() ? "; if it has left the cluster, " + runForget() : ""));
         }
         if (!peer.silentRelays().isEmpty()) { // the peer itself may well be running
-            String relay = peer.silentRelays().getFirst();
-            return ProblemCode.PEER_UNREACHABLE.of(
-                    silence() + ", and this node does not reach its relay " + relay + " either",
-                    "run `warren why " + relay + "`");
+            return relaySilent(ProblemCode.PEER_UNREACHABLE);
         }
         return unknown(silence(), "check that its host is running and connected, and ");
+    }
+
+    private Finding relaySilent(ProblemCode code) {
+        String relay = peer.silentRelays().getFirst();
+        return code.of(
+                silence() + ", and this node does not reach its relay " + relay + " either",
+                "run `warren why " + relay + "`");
     }
 
     /// The peer answers through another member, and neither host has a local cause.

@@ -282,4 +282,13 @@ class HealthReportTest {
         }
         assertEquals(detour, assess(null, 0, tested).getFirst());
     }
+
+    @Test
+    void aRelayThatIsDownIsNamedAlthoughOthersReachThePeer() {
+        PathSide side = new PathSide("n1", 0, null, List.of(), List.of());
+        var peer = evidence(member(1, MemberState.ALIVE), 90, "BOTH_BEHIND_NAT RELAY_SILENT", side);
+        Finding found = assess(null, 1, List.of(peer)).getFirst();
+        assertEquals("no-relay", found.code());
+        assertEquals("run `warren why hub`", found.remedy());
+    }
 }
