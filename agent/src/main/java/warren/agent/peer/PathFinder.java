@@ -216,10 +216,7 @@ final class PathFinder {
             if (vxlan != null) {
                 vxlan.request(nowNanos);
             }
-            // An alert takes the path of the peer's traffic, even over WebSocket. The tunnel cannot
-            // roam there if it has lost the session.
-            boolean found =
-                    !peer.path().works() && peer.path().probedFrom(from.withoutSource(), nowNanos);
+            boolean found = peer.path().alertedFrom(from.withoutSource(), nowNanos);
             return found || peer.health().check() == null;
         }
         if (length == ProbeLengths.VXLAN && vxlan != null) {

@@ -302,6 +302,20 @@ final class PeerPath {
         return helps;
     }
 
+    /// Notes an alert, which takes the path of the peer's traffic. The tunnel cannot roam there if
+    /// it has lost the session.
+    ///
+    /// @return whether to call [#next] now
+    boolean alertedFrom(Endpoint endpoint, long nowNanos) {
+        if (kinds.apply(endpoint) == PathKind.WEBSOCKET_CLIENT
+                && failed.contains(current)
+                && !isOnTrial()) {
+            fallBackTo(endpoint, nowNanos);
+            return true;
+        }
+        return lost && probedFrom(endpoint, nowNanos);
+    }
+
     /// Notes a call from the peer, which is trying to reach this node directly.
     ///
     /// @return whether to call [#next] now

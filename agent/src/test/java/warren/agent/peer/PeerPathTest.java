@@ -28,6 +28,8 @@ class PeerPathTest {
     private static final Endpoint RELAY = endpoint("198.51.100.1", 51822);
     private static final Endpoint OTHER = endpoint("198.51.100.2", 51822);
 
+    private static final Endpoint CLIENT = endpoint("127.1.2.3", 293);
+
     private PeerPath path = path(true);
     private long nowNanos;
     private long sent;
@@ -44,6 +46,9 @@ class PeerPathTest {
     }
 
     private static PathKind kind(Endpoint at) {
+        if (at.equals(CLIENT)) {
+            return PathKind.WEBSOCKET_CLIENT;
+        }
         if (at.port() == 51822) {
             return PathKind.RELAY;
         }
@@ -127,6 +132,20 @@ class PeerPathTest {
 
         assertEquals(RELAY, path.pending());
         assertEquals(TunnelHealth.SMALL_ONLY, path.failed().confirmed(nowNanos));
+    }
+
+    @Test
+    void aWebSocketClientsAlertEndsOnlyTheRetryOfAFailedEndpoint() {
+        working = Set.of(FAR);
+        pass(10);
+        assertFalse(path.alertedFrom(CLIENT, nowNanos));
+        assertEquals(FAR, path.current());
+
+        path.leftFailing(NEAR, TunnelHealth.FILTERED, nowNanos);
+        path.fallBackTo(NEAR, nowNanos);
+        assertTrue(path.alertedFrom(CLIENT, nowNanos));
+        assertEquals(CLIENT, path.pending());
+        assertTrue(path.needsNewSession());
     }
 
     private void passATrial() {
