@@ -177,7 +177,7 @@ final class FaultTableTest {
                 "all three commands report " + codes,
                 TIMEOUT,
                 () -> agree(codes, related),
-                () -> String.join("\n", lastAnswers.values()));
+                () -> String.join("\n", lastAnswers.values()) + "\n" + lab.a.log());
     }
 
     private boolean agree(Set<String> codes, Set<String> related) {
@@ -252,6 +252,7 @@ final class FaultTableTest {
                 TIMEOUT,
                 () ->
                         lab.a.reaches("ca", FaultLab.CB)
+                                && !usesRelay()
                                 && statuses()
                                         .allMatch(
                                                 status ->
@@ -262,6 +263,12 @@ final class FaultTableTest {
                         statuses()
                                 .map(status -> status.peers() + " " + status.problems())
                                 .collect(Collectors.joining("\n")));
+    }
+
+    /// A relayed path cannot be probed, so a relay left over from one row would change the
+    /// diagnosis of the next row.
+    private static boolean usesRelay() {
+        return lab.a.ask(ControlClient::peers).stream().anyMatch(it -> it.path().contains("relay"));
     }
 
     private static Stream<Status> statuses() {
