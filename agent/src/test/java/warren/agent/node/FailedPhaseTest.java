@@ -29,6 +29,7 @@ import warren.control.DeviceRequest;
 import warren.control.NodeRequest;
 import warren.control.TrustRequest;
 import warren.control.api.Routes;
+import warren.net.IpPrefix;
 
 /// Fails each phase of a pass in turn, while the map withdraws a permission. Nothing forbidden
 /// may pass at any moment, and the node must recover once the fault ends. `FastPathStepTest`
@@ -192,7 +193,7 @@ class FailedPhaseTest {
                 .tunnel()
                 .onChange(
                         () -> {
-                            if (c.host().tunnel().route(web.address()) != null) {
+                            if (tunnelHasLostAddress()) {
                                 maySend.add(
                                         !c.host()
                                                 .filter()
@@ -206,6 +207,13 @@ class FailedPhaseTest {
         agents.unite();
         pass(60);
         assertEquals(Set.of(false), maySend);
+    }
+
+    /// The block of `b` may return before its claim to the single address does. Until that claim
+    /// arrives, the guest on `c` still owns the address.
+    private boolean tunnelHasLostAddress() {
+        return assertDoesNotThrow(c.host().tunnel()::state).peers().stream()
+                .anyMatch(it -> it.allowedIps().contains(IpPrefix.of(web.address())));
     }
 
     private MemoryContainer moveAddressToGuest() throws IOException {
