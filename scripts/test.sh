@@ -99,6 +99,8 @@ test_project() {
     mapfile -t modules < <(all_modules)
     step "listing the tests" plan_tests "${modules[@]}"
     printf '%s_lane\n' system module guest package other_kernels fresh_machine fuzz | concurrently 4
+    # These emulated guests follow the host's clock, so their join times out unless each has a core.
+    only_with_all check "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
 }
 
 # System tests mostly wait for timers and processes, so the lanes that can fill every core run at a lower priority.
@@ -132,7 +134,6 @@ other_kernels_lane() {
     for suite in "${debian_suites[@]}"; do
         [[ $suite == "$default_suite" ]] || only_with_all step "$suite guest" kernel_tests "$suite" --exclude-tag long
     done
-    only_with_all check "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
 }
 
 fuzz_lane() {
