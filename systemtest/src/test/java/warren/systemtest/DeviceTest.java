@@ -11,11 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import warren.control.ControlClient;
 import warren.control.DetachRequest;
 import warren.control.DeviceRef;
@@ -33,6 +31,7 @@ import warren.lab.Laptop;
 import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.Running;
+import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
 /// Stock `wg-quick` against a gateway that has no container.
@@ -40,7 +39,7 @@ import warren.lab.WarrenNode;
 ///     laptop ─ NAT ─┬─ gateway 10.9.0.1 ── office 10.2.0.0/24 ── printer 10.2.0.9
 ///                   └─ other 10.9.0.2: db (Docker), web, and vault on an isolated network
 @Tag("root")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Scenario
 @Tag("docker")
 final class DeviceTest {
     private static final String WEB = "10.100.0.3";
@@ -277,15 +276,17 @@ final class DeviceTest {
     @Order(4)
     void worksOnALanInsideTheOverlayRange() {
         Machine machine = laptop.machine();
-        machine.sh("ip addr add 10.100.0.77/24 dev eth0");
+        // The LAN hides the containers in its range. It covers the first block, which has the DNS
+        // server and is the only block from which `db` cannot get its random address.
+        machine.sh("ip addr add 10.100.0.50/26 dev eth0");
         laptop.up(file);
         laptop.awaitPing("db.warren.internal");
 
         // The manual's advice for a LAN that has exactly the overlay's range.
-        machine.sh("ip addr del 10.100.0.77/24 dev eth0; ip addr add 10.100.0.77/16 dev eth0");
+        machine.sh("ip addr del 10.100.0.50/26 dev eth0; ip addr add 10.100.0.50/16 dev eth0");
         laptop.up(file.replace("10.100.0.0/16", "10.100.0.0/17, 10.100.128.0/17"));
         laptop.awaitPing("web.warren.internal");
-        machine.sh("ip addr del 10.100.0.77/16 dev eth0");
+        machine.sh("ip addr del 10.100.0.50/16 dev eth0");
         laptop.up(file);
     }
 
