@@ -108,6 +108,24 @@ final class FaultTableTest {
                 });
     }
 
+    @Test
+    @Tag("long")
+    void aSilentPeerBehindARelayIsNotBlamedOnUdpThatPasses() {
+        inLab(
+                () -> {
+                    Faults.dropTunnelInputWhileRelayed(lab);
+                    // Each `why` takes over a second, so together they outlast a trial of the
+                    // direct path.
+                    for (int i = 0; i < 8; i++) {
+                        String verdict =
+                                lab.a.ask(agent -> agent.why(new WhyRequest(null, "b"))).verdict();
+                        assertFalse(verdict.contains("UDP 51820"), verdict);
+                        assertTrue(verdict.contains("`warren doctor` there"), verdict);
+                    }
+                });
+        closeLab();
+    }
+
     private static void inLab(Runnable test) {
         try {
             if (lab == null) {
@@ -252,7 +270,6 @@ final class FaultTableTest {
                 TIMEOUT,
                 () ->
                         lab.a.reaches("ca", FaultLab.CB)
-                                && !usesRelay()
                                 && statuses()
                                         .allMatch(
                                                 status ->
@@ -263,12 +280,6 @@ final class FaultTableTest {
                         statuses()
                                 .map(status -> status.peers() + " " + status.problems())
                                 .collect(Collectors.joining("\n")));
-    }
-
-    /// A relayed path cannot be probed, so a relay left over from one row would change the
-    /// diagnosis of the next row.
-    private static boolean usesRelay() {
-        return lab.a.ask(ControlClient::peers).stream().anyMatch(it -> it.path().contains("relay"));
     }
 
     private static Stream<Status> statuses() {

@@ -22,6 +22,17 @@ final class Faults {
     private static final Action START_B = lab -> lab.b.startAgent();
     private static final Action OPEN_UPSTREAM =
             lab -> lab.lan.bridge().sh("nft delete table bridge own");
+    private static final Action B_DROPS_TUNNEL_INPUT =
+            onB(table("inet", "input", "iifname wg0 drop"));
+
+    /// For faults that can be identified only on a direct path, since a relay forwards no probes.
+    private static final Action AWAIT_DIRECT =
+            lab ->
+                    lab.a.await(
+                            "its path to b is direct",
+                            agent ->
+                                    lab.a.reaches("ca", FaultLab.CB)
+                                            && Paths.path(agent, "b").equals("direct"));
 
     private Faults() {}
 
@@ -144,7 +155,7 @@ final class Faults {
                 fault(
                                 "peer-tunnel-interface",
                                 "firewall-drops-gossip",
-                                onB(table("inet", "input", "iifname wg0 drop")))
+                                AWAIT_DIRECT.then(B_DROPS_TUNNEL_INPUT))
                         .remedy("`warren doctor` there", Faults::followDoctorOnB)
                         .firewall("b")
                         .cleanup(onB(DELETE_TABLE)),
@@ -336,6 +347,16 @@ final class Faults {
         return fault("peer-" + name, "firewall-drops-" + dropped, onB(table("inet", hook, rules)))
                 .firewall("b")
                 .cleanup(onB(DELETE_TABLE));
+    }
+
+    /// Makes `b` drop its input from the tunnel while `a` still reaches `b` through a relay.
+    static void dropTunnelInputWhileRelayed(FaultLab lab) {
+        upstream(
+                        "ip saddr . ip daddr { 10.9.0.1 . 10.9.0.2, 10.9.0.2 . 10.9.0.1 } drop; ip6 saddr . ip6 daddr { fd09::1 . fd09::2, fd09::2 . fd09::1 } drop")
+                .apply(lab);
+        lab.a.awaitPing("ca", FaultLab.CB);
+        Paths.await(lab.a, "b", "relayed by c");
+        B_DROPS_TUNNEL_INPUT.then(OPEN_UPSTREAM).apply(lab);
     }
 
     private static Action upstream(String rules) {

@@ -263,29 +263,36 @@ public final class PathLoop {
         registrar.update(keys);
     }
 
-    /// Probes a peer's agent at the tunnel's direct endpoint, or at the one that failed its check,
-    /// without waiting.
+    /// Probes a peer's agent at the tunnel's current or last direct endpoint, without waiting.
     ///
-    /// @return tells later whether the reply has arrived; null if no direct path was probed
+    /// @return tells later whether the reply has arrived; null if the test proves nothing
     public Supplier<@Nullable Boolean> test(NodeId id) {
-        AtomicReference<@Nullable AtomicBoolean> reply = new AtomicReference<>();
-        loop.offer(
-                () -> {
-                    Peer peer = finder.peer(id);
-                    ProbeSession session = peer == null ? null : peer.session();
-                    if (peer == null || session == null || !session.hasEndpoint()) {
-                        return;
-                    }
-                    Endpoint at =
-                            peer.kind(session.endpoint().withoutSource()).isDirectUdp()
-                                    ? session.endpoint()
-                                    : peer.path().abandoned();
-                    if (at != null) {
-                        long counter = prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH);
-                        reply.set(session.expectReply(counter));
-                    }
-                });
-        return () -> Optional.ofNullable(reply.get()).map(AtomicBoolean::get).orElse(null);
+        AtomicReference<@Nullable SentProbe> sent = new AtomicReference<>();
+        loop.offer(() -> sent.set(sendTest(finder.peer(id))));
+        return () ->
+                Optional.ofNullable(sent.get())
+                        .filter(it -> it.expectsReply() || it.reply().get())
+                        .map(it -> it.reply().get())
+                        .orElse(null);
+    }
+
+    private record SentProbe(AtomicBoolean reply, boolean expectsReply) {}
+
+    private @Nullable SentProbe sendTest(@Nullable Peer peer) {
+        ProbeSession session = peer == null ? null : peer.session();
+        if (peer == null || session == null || !session.hasEndpoint()) {
+            return null;
+        }
+        boolean direct = peer.kind(session.endpoint().withoutSource()).isDirectUdp();
+        Endpoint at = direct ? session.endpoint() : peer.path().lastDirect();
+        if (at == null) {
+            return null;
+        }
+        AtomicBoolean reply =
+                session.expectReply(prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH));
+        // If the tunnel left the endpoint because it was silent, a lost probe is expected and says
+        // nothing about the peer's agent. A reply still proves that UDP passes again.
+        return new SentProbe(reply, direct || peer.path().hasFailedCheck(at));
     }
 
     /// Keeps only the head of a probe: thousands of 64 KiB may wait.

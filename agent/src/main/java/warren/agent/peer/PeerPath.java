@@ -591,9 +591,12 @@ final class PeerPath {
         return isOnTrial() || failed.contains(current);
     }
 
-    /// The direct endpoint that was left because it failed its check; null if there is none.
-    @Nullable Endpoint abandoned() {
-        return failed.contains(fallbacks.lastDirect()) ? fallbacks.lastDirect() : null;
+    @Nullable Endpoint lastDirect() {
+        return fallbacks.lastDirect();
+    }
+
+    boolean hasFailedCheck(Endpoint endpoint) {
+        return failed.contains(endpoint);
     }
 
     /// The relays that carry the traffic, or are about to.
