@@ -178,9 +178,7 @@ record PeerCause(
             return unresolved(peer.unresolved().getFirst());
         }
         if (remote != null) {
-            return peer.has(Fact.BOTH_BEHIND_NAT) && !peer.silentRelays().isEmpty()
-                    ? relaySilent(ProblemCode.NO_RELAY)
-                    : pathBlocked(remote, port);
+            return pathBlocked(remote, port);
         }
         if (peer.has(Fact.JOIN_PORT_OPEN)) {
             return ProblemCode.UDP_BLOCKED.of(
@@ -214,6 +212,9 @@ record PeerCause(
         String cause = silence() + ", though others reach it";
         String relay = "UDP " + RelayOptions.PORT + " on a node that both reach";
         if (peer.has(Fact.BOTH_BEHIND_NAT)) {
+            if (!peer.silentRelays().isEmpty()) {
+                return relaySilent(ProblemCode.NO_RELAY);
+            }
             return ProblemCode.NO_RELAY.of(
                     cause + ": both nodes are behind NAT and no relay connects them",
                     "set `relay = on` and open %s, or forward %s to one of the two"

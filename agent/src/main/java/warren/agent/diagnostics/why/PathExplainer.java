@@ -65,6 +65,9 @@ public record PathExplainer(
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
+    /// Several large pings are sent, so that random packet loss is not reported as a size limit.
+    private static final int LARGE_PINGS = 3;
+
     /// The problems that stop only traffic between nodes.
     private static final Set<ProblemCode> BETWEEN_NODES =
             Set.of(
@@ -292,7 +295,13 @@ public record PathExplainer(
         return evidence.has(PeerEvidence.Fact.AGENT_REPLY)
                 ? client.echoes(peer, payloadSize, REQUEST_TIMEOUT)
                 : evidence.isConnected()
-                        && host.ping(peer.address(), 3, 1, payloadSize + HEADERS, PING_TIMEOUT) > 0;
+                        && host.ping(
+                                        peer.address(),
+                                        LARGE_PINGS,
+                                        1,
+                                        payloadSize + HEADERS,
+                                        PING_TIMEOUT)
+                                > 0;
     }
 
     /// Whether the target is meant to answer a ping. If not, only the target's node can test it.
