@@ -67,12 +67,7 @@ record Blame(World world) {
 
     private boolean isOlderWithoutTunnel(Node node) {
         return world.isOlder(node.name())
-                && world.faults().stream()
-                        .anyMatch(
-                                it ->
-                                        it.node().equals(node.name())
-                                                && (it.injects(FaultKind.TAKE_TUNNEL_PORT)
-                                                        || it.injects(FaultKind.FREEZE_TUNNEL)));
+                && world.has(node.name(), FaultKind.TAKE_TUNNEL_PORT, FaultKind.FREEZE_TUNNEL);
     }
 
     /// Whether a finding is true although no fault is active.
