@@ -65,6 +65,11 @@ public final class MemoryNetwork {
         time.pass(length.toNanos());
     }
 
+    /// Runs an action later, also while an agent blocks the test's thread.
+    public void after(Duration delay, Runnable action) {
+        time.at(time.now() + delay.toNanos(), action);
+    }
+
     /// Sets which machines can reach each other.
     public void connect(BiPredicate<MemoryHost, MemoryHost> rule) {
         connected = rule;

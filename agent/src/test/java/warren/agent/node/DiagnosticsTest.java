@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.container.LinkFault;
 import warren.agent.firewall.NftFeature;
 import warren.agent.host.MemoryHost;
@@ -117,6 +119,25 @@ class DiagnosticsTest {
         }
         b.host().containers().faults.clear();
         assertEquals(List.of(), b.daemon().status().problems());
+    }
+
+    /// Until the delay is over, echo replies arrive but the much longer reports do not.
+    @ParameterizedTest
+    @CsvSource({"a, 2500", "b, 6000"})
+    void whyWaitsForALateReportFromAnAgentThatAnswersEchoes(String from, int delayMillis)
+            throws IOException {
+        agents.network().filterTunnels(250);
+        agents.network()
+                .after(
+                        Duration.ofMillis(delayMillis),
+                        () -> agents.network().filterTunnels(Integer.MAX_VALUE));
+
+        Explanation result = why(a, from, b.container().toString());
+
+        assertTrue(
+                result.steps().stream()
+                        .anyMatch(it -> it.node().equals("b") && it.about().equals("container")),
+                result::toString);
     }
 
     @Test

@@ -25,6 +25,8 @@ public record DiagnosticClient(
 
     public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
 
+    private static final int BUSY_TIMEOUT_FACTOR = 3;
+
     public @Nullable Member find(Predicate<Member> which) {
         return map.get().view().members().stream().filter(which).findFirst().orElse(null);
     }
@@ -45,7 +47,19 @@ public record DiagnosticClient(
 
     /// @return null if no response arrived in time
     public byte @Nullable [] request(Member member, MemberQuestion request, Duration timeout) {
-        return transport.request(member.address(), request.json(), timeout);
+        return transport.request(member.address(), request.json(), () -> timeout);
+    }
+
+    /// Like [#request], but extends the timeout if the member answers an echo request meanwhile. A
+    /// silent member is thus reported quickly, and a busy member has time to finish its tests.
+    public byte @Nullable [] requestAllowingForLoad(
+            Member member, MemberQuestion request, Duration timeout) {
+        AsyncResult<Boolean> running = async(() -> echoes(member, 0, timeout));
+        Duration extended = timeout.multipliedBy(BUSY_TIMEOUT_FACTOR);
+        return transport.request(
+                member.address(),
+                request.json(),
+                () -> Boolean.TRUE.equals(running.value()) ? extended : timeout);
     }
 
     /// A response and its sender.
@@ -73,7 +87,7 @@ public record DiagnosticClient(
     /// @param length in bytes, without IP and UDP headers
     public boolean echoes(Member member, int length, Duration timeout) {
         byte[] request = DiagnosticDatagram.echo(length);
-        return transport.request(member.address(), request, timeout) != null;
+        return transport.request(member.address(), request, () -> timeout) != null;
     }
 
     /// Starts work on its own thread.

@@ -13,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.DiagnosticDatagram;
@@ -60,20 +61,21 @@ public final class DiagnosticTransport {
 
     /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.
     ///
+    /// @param timeout counted from the first attempt; it may grow during the wait
     /// @return null if no response arrived in time
-    byte @Nullable [] request(IpAddress member, byte[] request, Duration timeout) {
+    byte @Nullable [] request(IpAddress member, byte[] request, Supplier<Duration> timeout) {
         RequestId id = new RequestId(member, numbers.getAndIncrement());
         byte[] datagram = DiagnosticDatagram.request(id.number, request);
-        long deadlineNanos = host.nanoTime() + timeout.toNanos();
+        long startNanos = host.nanoTime();
         responses.put(id, new byte[0]);
         BooleanSupplier answered = () -> Objects.requireNonNull(responses.get(id)).length > 0;
-        long leftNanos = timeout.toNanos();
+        long leftNanos = timeout.get().toNanos();
         while (leftNanos > 0
                 && !answered.getAsBoolean()
                 && !Thread.currentThread().isInterrupted()) {
             socket.send(member, datagram);
             host.await(answered, POLL_NANOS, Math.min(leftNanos, REPEAT_NANOS));
-            leftNanos = deadlineNanos - host.nanoTime();
+            leftNanos = startNanos + timeout.get().toNanos() - host.nanoTime();
         }
         byte[] response = responses.remove(id);
         return response == null || response.length == 0 ? null : response;

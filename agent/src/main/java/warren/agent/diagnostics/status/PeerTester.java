@@ -56,6 +56,9 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);
 
+    /// Far longer than the timeouts of the requests, which normally end a test.
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
+
     /// How many members are asked to forward a request.
     private static final int FORWARDERS = 3;
 
@@ -70,7 +73,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     List<PeerEvidence> testAll(List<SilentPeer> silentPeers) {
         List<AsyncResult<PeerEvidence>> all =
                 silentPeers.stream().map(each -> client.async(() -> test(each, null))).toList();
-        return AsyncResult.collect(core.host(), all, Duration.ofSeconds(12));
+        return AsyncResult.collect(core.host(), all, TEST_TIMEOUT);
     }
 
     /// @param target a container that the peer should check too
@@ -129,6 +132,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
             // Fewer facts leave the cause unknown.
         }
         AsyncResult.await(core.host(), running, REQUEST_TIMEOUT.plus(QUICK));
+        AsyncResult.await(core.host(), List.of(direct), TEST_TIMEOUT);
         Boolean replied = probe.get();
         if (replied != null) {
             facts.add(replied ? Fact.PROBE_REPLY : Fact.PROBE_LOST);
@@ -179,7 +183,12 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     }
 
     private @Nullable PathEnd askSide(Member peer, @Nullable IpAddress target) {
-        return parse(client.request(peer, sideRequest(target), REQUEST_TIMEOUT));
+        // Only the peer can test a target, so that report is worth a longer wait.
+        return parse(
+                target == null
+                        ? client.request(peer, sideRequest(null), REQUEST_TIMEOUT)
+                        : client.requestAllowingForLoad(
+                                peer, sideRequest(target), REQUEST_TIMEOUT));
     }
 
     private @Nullable PathEnd askThroughOthers(Member peer) {

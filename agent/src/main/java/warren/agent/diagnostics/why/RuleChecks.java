@@ -67,7 +67,8 @@ public record RuleChecks(
                     .on(name);
         }
         var request = MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination);
-        byte[] response = client.request(node, request, DiagnosticClient.REQUEST_TIMEOUT);
+        byte[] response =
+                client.requestAllowingForLoad(node, request, DiagnosticClient.REQUEST_TIMEOUT);
         return response == null
                 ? CheckResult.inconclusive(ABOUT, "cannot ask " + name + " about the access rule")
                         .on(name)
