@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import warren.lab.Command;
+
+/// The generators of `systemtest/wire-samples` use internal classes, and Maven does not compile
+/// them.
+final class WireSamplesScriptTest {
+    @Test
+    void thisBuildWritesEverySampleThatTheLastReleaseHas(@TempDir Path output) {
+        String jdk = "JAVA_HOME=" + System.getProperty("java.home");
+        Command.run("env", jdk, "./wire-samples", "--current", "next", output.toString()).orFail();
+
+        assertEquals(samples(Path.of(".."), "44c7da73"), samples(output, "next"));
+    }
+
+    private static String samples(Path root, String release) {
+        String script =
+                "cd \"$1\" && find */src/test/resources/wire/$2 -type f ! -empty -printf '%P\\n' | sort";
+        return Command.run("bash", "-o", "pipefail", "-c", script, "bash", root.toString(), release)
+                .orFail()
+                .out();
+    }
+}
