@@ -4,6 +4,8 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.lab.Command;
@@ -14,7 +16,18 @@ final class WireSamplesScriptTest {
     @Test
     void thisBuildWritesEverySampleThatTheLastReleaseHas(@TempDir Path output) {
         String jdk = "JAVA_HOME=" + System.getProperty("java.home");
-        Command.run("env", jdk, "./wire-samples", "--current", "next", output.toString()).orFail();
+        // The script starts many JVMs, which takes minutes beside the other system tests.
+        Command.run(
+                        List.of(
+                                "env",
+                                jdk,
+                                "./wire-samples",
+                                "--current",
+                                "next",
+                                output.toString()),
+                        "",
+                        Duration.ofMinutes(10))
+                .orFail();
 
         assertEquals(samples(Path.of(".."), "44c7da73"), samples(output, "next"));
     }
