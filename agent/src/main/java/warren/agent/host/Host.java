@@ -117,6 +117,12 @@ public interface Host extends InstantSource {
         return ping(address, 1, 1, 0, timeout) > 0;
     }
 
+    /// Whether an address answers pings of `length` bytes. Three pings are sent, so that random
+    /// packet loss is not mistaken for a size limit.
+    default boolean answersLargePings(IpAddress address, int length, Duration timeout) {
+        return ping(address, 3, 1, length, timeout) > 0;
+    }
+
     /// Sends `count` pings at once, and returns the number of replies. Blocks the calling thread
     /// until `enough` replies have arrived, or until the timeout.
     ///

@@ -292,7 +292,7 @@ public final class PathLoop {
                 session.expectReply(prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH));
         // If the tunnel left the endpoint because it was silent, a lost probe is expected and says
         // nothing about the peer's agent. A reply still proves that UDP passes again.
-        return new SentProbe(reply, direct || peer.path().hasFailedCheck(at));
+        return new SentProbe(reply, direct || peer.path().failed().contains(at));
     }
 
     /// Keeps only the head of a probe: thousands of 64 KiB may wait.

@@ -595,10 +595,6 @@ final class PeerPath {
         return fallbacks.lastDirect();
     }
 
-    boolean hasFailedCheck(Endpoint endpoint) {
-        return failed.contains(endpoint);
-    }
-
     /// The relays that carry the traffic, or are about to.
     List<Endpoint> activeRelays() {
         if (current != null && isRelayed()) {

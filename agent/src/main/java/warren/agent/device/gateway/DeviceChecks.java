@@ -30,9 +30,6 @@ public record DeviceChecks(
 
     private static final int MOST = SMALL_PINGS / 2 + 1;
 
-    /// Several large pings are sent, so that random packet loss is not reported as a size limit.
-    private static final int LARGE_PINGS = 3;
-
     /// A device as its gateway sees it.
     ///
     /// @param connected the description of the device to show if there is no problem
@@ -83,7 +80,7 @@ public record DeviceChecks(
                             .formatted(connected, replies, SMALL_PINGS),
                     "unless the device limits pings, look for packet loss between the device and its gateway");
         }
-        return host.ping(device.address(), LARGE_PINGS, 1, NodeNetwork.DEVICE_MTU, PING_TIMEOUT) > 0
+        return host.answersLargePings(device.address(), NodeNetwork.DEVICE_MTU, PING_TIMEOUT)
                 ? null
                 : ProblemCode.DEVICE_UNREACHABLE.of(
                         "%s and answers small pings, but none of %d bytes, so transfers hang"

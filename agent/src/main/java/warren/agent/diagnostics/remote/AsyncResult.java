@@ -26,6 +26,11 @@ public final class AsyncResult<T> {
         return value;
     }
 
+    /// Whether the work has finished with the result `true`.
+    public boolean isTrue() {
+        return Boolean.TRUE.equals(value);
+    }
+
     /// The results that are ready within the timeout.
     public static <T> List<T> collect(Host host, List<AsyncResult<T>> all, Duration timeout) {
         await(host, all, timeout);

@@ -25,7 +25,8 @@ public record DiagnosticClient(
 
     public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
 
-    private static final int BUSY_TIMEOUT_FACTOR = 3;
+    /// How much longer a member may take if its agent is known to be running.
+    public static final int BUSY_TIMEOUT_FACTOR = 3;
 
     public @Nullable Member find(Predicate<Member> which) {
         return map.get().view().members().stream().filter(which).findFirst().orElse(null);
@@ -57,9 +58,7 @@ public record DiagnosticClient(
         AsyncResult<Boolean> running = async(() -> echoes(member, 0, timeout));
         Duration extended = timeout.multipliedBy(BUSY_TIMEOUT_FACTOR);
         return transport.request(
-                member.address(),
-                request.json(),
-                () -> Boolean.TRUE.equals(running.value()) ? extended : timeout);
+                member.address(), request.json(), () -> running.isTrue() ? extended : timeout);
     }
 
     /// A response and its sender.

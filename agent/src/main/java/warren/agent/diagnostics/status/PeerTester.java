@@ -83,7 +83,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         List<AsyncResult<?>> running = new ArrayList<>();
         running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
         AsyncResult.await(core.host(), running, QUICK);
-        AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target));
+        AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target, facts));
         running.add(direct);
         AsyncResult<PathEnd> forwarded = new AsyncResult<>();
         SharedAddresses shared = new SharedAddresses(core.map().get().view(), peer);
@@ -182,13 +182,17 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         return client.async(() -> test.getAsBoolean() && facts.add(fact));
     }
 
-    private @Nullable PathEnd askSide(Member peer, @Nullable IpAddress target) {
+    private @Nullable PathEnd askSide(Member peer, @Nullable IpAddress target, Set<Fact> facts) {
+        MemberQuestion request = sideRequest(target);
+        if (target == null) {
+            return parse(client.request(peer, request, REQUEST_TIMEOUT));
+        }
         // Only the peer can test a target, so that report is worth a longer wait.
+        Duration extended = REQUEST_TIMEOUT.multipliedBy(DiagnosticClient.BUSY_TIMEOUT_FACTOR);
         return parse(
-                target == null
-                        ? client.request(peer, sideRequest(null), REQUEST_TIMEOUT)
-                        : client.requestAllowingForLoad(
-                                peer, sideRequest(target), REQUEST_TIMEOUT));
+                facts.contains(Fact.AGENT_REPLY)
+                        ? client.request(peer, request, extended)
+                        : client.requestAllowingForLoad(peer, request, REQUEST_TIMEOUT));
     }
 
     private @Nullable PathEnd askThroughOthers(Member peer) {

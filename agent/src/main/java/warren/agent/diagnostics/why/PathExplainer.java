@@ -65,9 +65,6 @@ public record PathExplainer(
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
-    /// Several large pings are sent, so that random packet loss is not reported as a size limit.
-    private static final int LARGE_PINGS = 3;
-
     /// The problems that stop only traffic between nodes.
     private static final Set<ProblemCode> BETWEEN_NODES =
             Set.of(
@@ -254,7 +251,7 @@ public record PathExplainer(
                 client.async(() -> target == null || (pings && reaches(source, target)));
         PeerEvidence evidence = tester.test(health.silentPeer(peer), target);
         AsyncResult.await(host, List.of(large, container), REQUEST_TIMEOUT);
-        boolean reached = isTrue(container);
+        boolean reached = container.isTrue();
         if (!reached && target != null && evidence.isConnected() && isFound(evidence.remote())) {
             // Try again: an agent may have just repaired a firewall, and the peer has now counted
             // any drops.
@@ -262,7 +259,7 @@ public record PathExplainer(
             evidence = tester.test(evidence.silentPeer(), target);
         }
         // The first large packet may have been lost by chance, or sent before the handshake.
-        boolean passesLarge = isTrue(large) || passesLarge(peer, evidence, size);
+        boolean passesLarge = large.isTrue() || passesLarge(peer, evidence, size);
         HealthReport healthReport = health.assessWith(evidence);
         List<Finding> local = new ArrayList<>(CheckResult.findingsOf(healthReport.local()));
         local.addAll(healthReport.tolerated());
@@ -295,13 +292,8 @@ public record PathExplainer(
         return evidence.has(PeerEvidence.Fact.AGENT_REPLY)
                 ? client.echoes(peer, payloadSize, REQUEST_TIMEOUT)
                 : evidence.isConnected()
-                        && host.ping(
-                                        peer.address(),
-                                        LARGE_PINGS,
-                                        1,
-                                        payloadSize + HEADERS,
-                                        PING_TIMEOUT)
-                                > 0;
+                        && host.answersLargePings(
+                                peer.address(), payloadSize + HEADERS, PING_TIMEOUT);
     }
 
     /// Whether the target is meant to answer a ping. If not, only the target's node can test it.
@@ -347,10 +339,6 @@ public record PathExplainer(
         // Conntrack treats all pings of one agent as one flow, and so do the forwarding counters.
         host.sendNewFlow(container);
         return host.isAnswering(container, PING_TIMEOUT);
-    }
-
-    private static boolean isTrue(AsyncResult<Boolean> task) {
-        return Boolean.TRUE.equals(task.value());
     }
 
     private List<CheckResult> details(Member peer, PeerSummary summary) {
