@@ -133,15 +133,17 @@ final class RelaySelector {
 
     /// The members that can relay for this node: those outside its NAT, which other nodes there
     /// also reach, unless they need relays themselves. A node without NAT needs relays only if it
-    /// cannot reach a member that others do; then any directly reachable member qualifies.
+    /// cannot reach a member that others do; then any other directly reachable member qualifies.
     ///
     /// @param anyMember false to omit that last case
     private Set<NodeId> eligible(boolean anyMember) {
         Set<NodeId> outsideNat = new HashSet<>();
         Set<NodeId> direct = new HashSet<>();
-        boolean cutOff = false;
+        Set<NodeId> cutOff = new HashSet<>();
         for (Peer peer : peers.values()) {
-            cutOff |= peer.summary().cutOff();
+            if (peer.summary().cutOff()) {
+                cutOff.add(peer.id());
+            }
             if (peer.summary().isDirect()
                     && peer.endpoints().alive()
                     && !PathKind.usesWebSocket(peer.summary().kind())) {
@@ -151,6 +153,10 @@ final class RelaySelector {
                 }
             }
         }
-        return outsideNat.isEmpty() && cutOff && anyMember ? direct : outsideNat;
+        if (cutOff.size() == 1) {
+            // That member may still answer probes, but it cannot be the relay to itself.
+            direct.removeAll(cutOff);
+        }
+        return outsideNat.isEmpty() && !cutOff.isEmpty() && anyMember ? direct : outsideNat;
     }
 }

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.map.TunnelHealth;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -77,6 +79,31 @@ class RelaySelectorTest {
         selector.select(SELF, 0);
 
         assertEquals(usesUdp == registeredByUdp ? null : registered, selector.movedRelay(peer));
+    }
+
+    /// A peer can answer probes and yet fail its tunnel check, for example during a key rotation.
+    @ParameterizedTest
+    @CsvSource({"1, 1, '[]'", "2, 0, '[]'", "2, 1, '[2]'", "2, 2, '[1, 2]'"})
+    void aMemberIsAskedToRelayOnlyIfAnotherIsUnreachable(int count, int silent, String expected) {
+        List<PeerEndpoints> members =
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(it -> Topologies.member(new NodeId(0, it), List.of(), List.of()))
+                        .toList();
+        RelayEndpoints endpoints = new RelayEndpoints();
+        NavigableMap<NodeId, Peer> peers = peers(members, endpoints);
+        for (Peer peer : peers.values()) {
+            int number = (int) peer.id().low();
+            peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), 0);
+            if (number <= silent) {
+                peer.health().failed(TunnelHealth.SILENT, 0);
+            }
+            assertTrue(peer.renew(0));
+        }
+        Relays relays = new Relays();
+        new RelaySelector(relays, endpoints, peers).select(SELF, 0);
+
+        List<Long> asked = relays.dueProbes(0).keySet().stream().map(NodeId::low).sorted().toList();
+        assertEquals(expected, asked.toString());
     }
 
     private static NavigableMap<NodeId, Peer> peers(
