@@ -2,15 +2,18 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import warren.agent.Agent;
 import warren.agent.config.AgentConfig;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
+import warren.tunnel.RelayProcess;
 import warren.tunnel.WireguardProcess;
+import warren.tunnel.relay.RelayOptions;
 
-/// The `warren` executable of this module's tests: the agent and the tunnel it starts, without the
-/// command line.
+/// The `warren` executable of this module's tests: the agent, and the tunnel and relay that it
+/// starts, without the command line.
 public final class NodeMain {
     private NodeMain() {}
 
@@ -44,6 +47,10 @@ public final class NodeMain {
                                     Arrays.copyOfRange(arguments, 1, arguments.length),
                                     System.out,
                                     System.err));
+            case "relay" -> {
+                RelayOptions options = new RelayOptions(RelayOptions.PORT, Path.of(arguments[2]));
+                System.exit(RelayProcess.run(options, System.out, System.err));
+            }
             default -> throw new IllegalArgumentException(arguments[0]);
         }
     }
