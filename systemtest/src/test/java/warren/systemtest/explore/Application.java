@@ -97,7 +97,12 @@ final class Application implements AutoCloseable {
         }
     }
 
+    /// A removed device keeps its address, which the target may have been given since. The device
+    /// would then connect to its own listener.
     boolean connectsTo(Application target) {
+        if (address.equals(target.address)) {
+            return false;
+        }
         try (Socket _ = connect(target)) {
             return true;
         } catch (IOException _) {
