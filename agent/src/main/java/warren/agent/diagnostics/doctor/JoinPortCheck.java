@@ -47,7 +47,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                 all.stream().map(each -> client.async(() -> isOpen(each, here))).toList();
         AsyncResult.await(host, tried, CONNECT_TIMEOUT);
         for (int i = 0; i < all.size(); i++) {
-            if (Boolean.TRUE.equals(tried.get(i).value())) {
+            if (tried.get(i).isTrue()) {
                 return CheckResult.passed(about, "this node can connect to " + all.get(i));
             }
         }

@@ -26,7 +26,7 @@ public record DiagnosticClient(
     public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
 
     /// How much longer a member may take if its agent is known to be running.
-    public static final int BUSY_TIMEOUT_FACTOR = 3;
+    private static final int BUSY_TIMEOUT_FACTOR = 3;
 
     public @Nullable Member find(Predicate<Member> which) {
         return map.get().view().members().stream().filter(which).findFirst().orElse(null);
@@ -53,9 +53,12 @@ public record DiagnosticClient(
 
     /// Like [#request], but extends the timeout if the member answers an echo request meanwhile. A
     /// silent member is thus reported quickly, and a busy member has time to finish its tests.
+    ///
+    /// @param hasAnswered whether the member's agent has just answered, which saves the echo
+    ///     request
     public byte @Nullable [] requestAllowingForLoad(
-            Member member, MemberQuestion request, Duration timeout) {
-        AsyncResult<Boolean> running = async(() -> echoes(member, 0, timeout));
+            Member member, MemberQuestion request, Duration timeout, boolean hasAnswered) {
+        AsyncResult<Boolean> running = async(() -> hasAnswered || echoes(member, 0, timeout));
         Duration extended = timeout.multipliedBy(BUSY_TIMEOUT_FACTOR);
         return transport.request(
                 member.address(), request.json(), () -> running.isTrue() ? extended : timeout);

@@ -188,11 +188,8 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
             return parse(client.request(peer, request, REQUEST_TIMEOUT));
         }
         // Only the peer can test a target, so that report is worth a longer wait.
-        Duration extended = REQUEST_TIMEOUT.multipliedBy(DiagnosticClient.BUSY_TIMEOUT_FACTOR);
-        return parse(
-                facts.contains(Fact.AGENT_REPLY)
-                        ? client.request(peer, request, extended)
-                        : client.requestAllowingForLoad(peer, request, REQUEST_TIMEOUT));
+        boolean hasAnswered = facts.contains(Fact.AGENT_REPLY);
+        return parse(client.requestAllowingForLoad(peer, request, REQUEST_TIMEOUT, hasAnswered));
     }
 
     private @Nullable PathEnd askThroughOthers(Member peer) {

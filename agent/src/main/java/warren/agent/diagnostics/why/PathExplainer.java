@@ -100,7 +100,9 @@ public record PathExplainer(
         String source = start.address() == null ? "" : start.address().toString();
         MemberQuestion message =
                 MemberQuestion.about(MemberQuestion.Ask.WHY, source, targets.portable(to));
-        byte[] response = client.requestAllowingForLoad(node, message, REMOTE_WHY_TIMEOUT);
+        byte[] response =
+                client.requestAllowingForLoad(
+                        node, message, REMOTE_WHY_TIMEOUT, /* hasAnswered= */ false);
         if (response != null) {
             Explanation there = Message.read(Explanation.class, response);
             return new Explanation(

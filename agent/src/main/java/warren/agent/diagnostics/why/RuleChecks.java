@@ -68,7 +68,8 @@ public record RuleChecks(
         }
         var request = MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination);
         byte[] response =
-                client.requestAllowingForLoad(node, request, DiagnosticClient.REQUEST_TIMEOUT);
+                client.requestAllowingForLoad(
+                        node, request, DiagnosticClient.REQUEST_TIMEOUT, /* hasAnswered= */ false);
         return response == null
                 ? CheckResult.inconclusive(ABOUT, "cannot ask " + name + " about the access rule")
                         .on(name)
