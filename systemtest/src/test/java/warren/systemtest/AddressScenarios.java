@@ -148,6 +148,7 @@ final class AddressScenarios {
 
     /// Each host's containers connect to each host's ports. Equal results are listed once.
     private static String publishedBetweenEngines(Deployment d) {
+        d.awaitFastPath();
         return d.engineServers().stream()
                 .flatMap(client -> d.engines().stream().map(host -> connect(client, host.servers)))
                 .distinct()
@@ -165,6 +166,7 @@ final class AddressScenarios {
         List<String> before = server.addresses();
         near.podman.podman("network", "reload", server.name()).orFail();
         assertEquals(before, server.addresses());
+        d.awaitFastPath();
         Engines.Server client = d.engines().getLast().get("podman");
         client.run("ping", "-c1", "-w60", before.getFirst());
         return client.run(EchoServer.client(List.of(before.getFirst() + ":80")))

@@ -107,6 +107,29 @@ final class Deployment implements AutoCloseable {
         return engines;
     }
 
+    /// Waits until the containers of all engines have joined the fast path, on nodes that use it. A
+    /// CNI container joins about 20 s after it starts, and the kernel drops packets to the
+    /// container while the agent adds the qdisc. Tests that send each UDP query only once must not
+    /// overlap with that.
+    void awaitFastPath() {
+        for (int i = 0; i < nodes.size(); i++) {
+            for (Engines.Server server : engines().get(i).servers) {
+                awaitFastPath(nodes.get(i), server.addresses().getFirst());
+            }
+        }
+    }
+
+    /// Like [#awaitFastPath()], for the container with this address.
+    static void awaitFastPath(WarrenNode node, String address) {
+        Machine host = node.machine();
+        String link = Manual.find("dev (\\S+)", host.sh("ip route get " + address)).getFirst();
+        node.await(
+                address + " joins the fast path",
+                agent ->
+                        !agent.fastPath().active()
+                                || host.sh("tc qdisc show dev " + link).contains("clsact"));
+    }
+
     List<Engines.Server> engineServers() {
         return engines().stream().flatMap(host -> host.servers.stream()).toList();
     }

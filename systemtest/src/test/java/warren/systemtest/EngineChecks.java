@@ -14,6 +14,7 @@ import warren.lab.WarrenNode;
 /// What Warren offers containers of different engines that bridges do not.
 record EngineChecks(DockerCluster cluster, Deployment deployment) {
     void containersReachAndResolveEachOther() {
+        deployment.awaitFastPath();
         List<Engines.Server> all = deployment.engineServers();
         List<String> addresses = all.stream().map(it -> it.addresses().getFirst()).toList();
         String engines = all.stream().map(Engines.Server::engine).collect(Collectors.joining("\n"));
@@ -49,6 +50,12 @@ record EngineChecks(DockerCluster cluster, Deployment deployment) {
     /// published ports.
     void anIsolatedContainerReachesOnlyDockersPublishedPorts() {
         cluster.a.container("isolated", "10.100.200.0/24");
+        String addresses =
+                cluster.a
+                        .inContainer("isolated", "ip", "-4", "address", "show", "scope", "global")
+                        .orFail()
+                        .out();
+        Deployment.awaitFastPath(cluster.a, Manual.find("inet ([0-9.]+)", addresses).getFirst());
         List<String> ports =
                 deployment.engines().getFirst().servers.stream()
                         .map(Engines.Server::published)
