@@ -30,10 +30,11 @@ class FastPathDifferentialTest {
 
     @Test
     void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        assertSameOutput(directory, 20_000);
+        assertSameOutput(directory, 20_000, 1000);
     }
 
-    static void assertSameOutput(Path directory, int count) throws IOException {
+    /// @param minFast how many of the packets must take the fast path for the comparison to count
+    static void assertSameOutput(Path directory, int count, int minFast) throws IOException {
         try (WiredNode normal = new WiredNode(FastPathMode.OFF, directory);
                 WiredNode fast = new WiredNode(FastPathMode.AUTO, directory)) {
             FastPathStatus status = fast.fastPath.status();
@@ -70,7 +71,7 @@ class FastPathDifferentialTest {
                                             .map(it -> "\n" + it)
                                             .toList());
             long bypassed = normal.forwarded() - fast.forwarded();
-            assertTrue(bypassed > count / 20, "only " + bypassed + " took the fast path");
+            assertTrue(bypassed >= minFast, "only " + bypassed + " took the fast path");
         }
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelFastPathTest {
     @Test
     void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        FastPathDifferentialTest.assertSameOutput(directory, 2000);
+        // Linux 5.10 has no fast path for VXLAN, so under 5% of the packets qualify there.
+        FastPathDifferentialTest.assertSameOutput(directory, 4000, 100);
     }
 }
