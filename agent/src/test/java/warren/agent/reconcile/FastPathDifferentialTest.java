@@ -30,11 +30,10 @@ class FastPathDifferentialTest {
 
     @Test
     void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        assertSameOutput(directory, 20_000, 1000);
+        assertSameOutput(directory, 20_000);
     }
 
-    /// @param minFast how many of the packets must take the fast path for the comparison to count
-    static void assertSameOutput(Path directory, int count, int minFast) throws IOException {
+    static void assertSameOutput(Path directory, int count) throws IOException {
         try (WiredNode normal = new WiredNode(FastPathMode.OFF, directory);
                 WiredNode fast = new WiredNode(FastPathMode.AUTO, directory)) {
             FastPathStatus status = fast.fastPath.status();
@@ -71,7 +70,9 @@ class FastPathDifferentialTest {
                                             .map(it -> "\n" + it)
                                             .toList());
             long bypassed = normal.forwarded() - fast.forwarded();
-            assertTrue(bypassed >= minFast, "only " + bypassed + " took the fast path");
+            // Without the fast path for VXLAN, only about 4.5% of the packets qualify.
+            int threshold = count / (oldKernel ? 40 : 20);
+            assertTrue(bypassed > threshold, "only " + bypassed + " took the fast path");
         }
     }
 

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelFastPathTest {
     @Test
     void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        // Linux 5.10 has no fast path for VXLAN, so under 5% of the packets qualify there.
-        FastPathDifferentialTest.assertSameOutput(directory, 4000, 100);
+        FastPathDifferentialTest.assertSameOutput(directory, 4000);
     }
 }
