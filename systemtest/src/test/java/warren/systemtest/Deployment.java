@@ -119,8 +119,7 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    /// Like [#awaitFastPath()], for the container with this address.
-    static void awaitFastPath(WarrenNode node, String address) {
+    private static void awaitFastPath(WarrenNode node, String address) {
         Machine host = node.machine();
         String link = Manual.find("dev (\\S+)", host.sh("ip route get " + address)).getFirst();
         node.await(

@@ -50,12 +50,7 @@ record EngineChecks(DockerCluster cluster, Deployment deployment) {
     /// published ports.
     void anIsolatedContainerReachesOnlyDockersPublishedPorts() {
         cluster.a.container("isolated", "10.100.200.0/24");
-        String addresses =
-                cluster.a
-                        .inContainer("isolated", "ip", "-4", "address", "show", "scope", "global")
-                        .orFail()
-                        .out();
-        Deployment.awaitFastPath(cluster.a, Manual.find("inet ([0-9.]+)", addresses).getFirst());
+
         List<String> ports =
                 deployment.engines().getFirst().servers.stream()
                         .map(Engines.Server::published)

@@ -42,6 +42,21 @@ final class FastPathTest {
     private static final String LEFTOVERS =
             "(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true";
 
+    /// Prints when a link comes up and when a `clsact` qdisc is added, in the kernel's order.
+    /// Neither
+    /// `ip monitor` nor `tc monitor` shows both.
+    private static final String LINK_AND_QDISC_EVENTS =
+            """
+            $| = 1;
+            socket(S, 16, 3, 0) && bind(S, pack("SSLL", 16, 0, 0, 1 | 8)) or die $!;
+            print "listening\\n";
+            while (sysread(S, $_, 65536)) {
+                my ($type, $flags, $changed) = unpack("x4 S x18 L L", $_);
+                print "up\\n" if $type == 16 && $flags & $changed & 1;
+                print "clsact\\n" if $type == 36 && /clsact/;
+            }
+            """;
+
     @AutoClose private static Lan lan;
     private static WarrenNode a;
     private static WarrenNode b;
@@ -113,6 +128,36 @@ final class FastPathTest {
                     Duration.ofSeconds(20),
                     () -> a.ask(ControlClient::fastPath).containers() == expected);
         }
+    }
+
+    /// A running link drops what it sends while a qdisc is added.
+    @Test
+    @Order(2)
+    void aNewLinkGetsItsQdiscBeforeItComesUp() {
+        Running monitor =
+                a.machine()
+                        .start(
+                                a.machine().file("/run/links.log"),
+                                "perl",
+                                "-e",
+                                LINK_AND_QDISC_EVENTS);
+        try {
+            monitor.await(
+                    "it listens", Await.TIMEOUT, () -> monitor.output().contains("listening"));
+            a.container("new", null);
+            awaitFastPath(a, 3);
+            monitor.await(
+                    "both events",
+                    Await.TIMEOUT,
+                    () -> monitor.output().contains("up") && monitor.output().contains("clsact"));
+            assertEquals(
+                    List.of("listening", "clsact", "up"),
+                    monitor.output().lines().distinct().toList());
+        } finally {
+            monitor.signal("KILL");
+            a.warren("detach", "new").orFail();
+        }
+        awaitFastPath(a, 2);
     }
 
     /// A later test sees the wait end.

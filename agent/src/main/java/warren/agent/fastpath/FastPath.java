@@ -116,6 +116,15 @@ public final class FastPath implements AutoCloseable {
         return inside == null ? null : inside.address();
     }
 
+    /// Adds Warren's qdisc to a link that is still down. On a running link, the kernel would drop
+    /// the packets that are sent meanwhile.
+    public void prepare(String name) throws IOException {
+        Link link = links.link(name);
+        if (link != null && !link.up()) {
+            Filters.addQdisc(tc, link.index(), object.program("wr_idle"));
+        }
+    }
+
     /// Attaches the programs to exactly these links, and turns them on. Other links keep Warren's
     /// qdisc, because a link drops what it sends while a qdisc is added or deleted.
     public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {

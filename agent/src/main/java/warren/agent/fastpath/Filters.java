@@ -80,6 +80,18 @@ public final class Filters {
         return programs.keySet().stream().filter(unshared::contains).toList();
     }
 
+    /// Adds a qdisc with one program, unless the link already has a qdisc or is gone.
+    static void addQdisc(TrafficControl tc, int link, BpfProgram program) throws IOException {
+        try {
+            tc.addClsact(link);
+            tc.replaceFilter(link, PRIORITY, program);
+        } catch (NetlinkException e) {
+            if (e.errno() != Errno.EEXIST && e.errno() != Errno.ENODEV) {
+                throw e;
+            }
+        }
+    }
+
     /// Attaches exactly these programs, by link. Call it once.
     void set(Map<Integer, BpfProgram> wanted) throws IOException {
         Set<Integer> links = new HashSet<>(programs.keySet());

@@ -142,10 +142,12 @@ public final class Pass {
             containers.sweep(tunnel.snapshot, found);
             gateway.apply(tunnel.snapshot);
             NetworkMap applied = map.withMembersOf(planned);
+            fastPath.prepare(applied, tunnel.snapshot);
             Snapshot links = routes.apply(applied, tunnel.index, before, found);
             fastPath.apply(applied, links, tunnel.index);
             peers.routed(applied);
         } else if (attached != null) {
+            fastPath.prepare(attached);
             routes.add(planned, attached);
         }
         return true;

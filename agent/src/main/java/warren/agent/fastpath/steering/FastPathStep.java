@@ -28,6 +28,7 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
 import warren.control.api.Routes;
+import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -173,6 +174,29 @@ public final class FastPathStep implements Feature {
         }
         if (state instanceof Active active) { // what restrict() has moved stays on the normal path
             conntrack.tableChanged(map, active.programs.fastPath.destinations().entries(), false);
+        }
+    }
+
+    /// Prepares a new container's link before it comes up, so that the container later joins the
+    /// fast path without losing a packet. A CNI container's link must stay free for other plugins.
+    public void prepare(Container container) {
+        if (limits.veto == null && failure == null && !container.isCni()) {
+            try {
+                load().fastPath.prepare(container.hostInterface());
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+    }
+
+    /// Calls [#prepare(Container)] for each container whose link is down.
+    public void prepare(NetworkMap map, Snapshot snapshot) {
+        Map<String, Link> links = snapshot.linksByName();
+        for (Container container : map.local().containers()) {
+            Link link = links.get(container.hostInterface());
+            if (link != null && !link.up()) {
+                prepare(container);
+            }
         }
     }
 
