@@ -203,6 +203,35 @@ final class GuardedOverlayTest {
         return "</dev/tcp/%s/%d".formatted(address, port);
     }
 
+    /// The kernel's rate limit would allow only a few ICMP errors for the 30 connections.
+    @Test
+    void connectionsToAnUnusedAddressAreRefusedOnlyWithinItsNetwork() {
+        b.container("gone", null);
+        List<String> unused =
+                Manual.find(
+                        "inet6? ([^/]+)", b.machine().sh("ip -n gone address show scope global"));
+        assertEquals(2, unused.size());
+        a.awaitPing("ca", unused.getFirst());
+        b.warren("detach", "gone").orFail();
+        b.container("isolated", "10.100.200.2");
+        for (String address : unused) {
+            assertEquals(30, refusals(a, "ca", address, 60), address);
+            assertEquals(30, refusals(b, "cb", address, 60), address);
+            assertEquals(0, refusals(b, "isolated", address, 1), address);
+        }
+        b.warren("detach", "isolated").orFail();
+    }
+
+    private static int refusals(WarrenNode node, String container, String address, int seconds) {
+        String script =
+                "for i in {1..30}; do LC_ALL=C timeout %d bash -c '%s' & done; wait"
+                        .formatted(seconds, connect(address, 80));
+        return Manual.find(
+                        "(connect: Connection refused)",
+                        node.inContainer(container, "bash", "-c", script).err())
+                .size();
+    }
+
     @Test
     void addressSpoofingIsBlocked() {
         a.machine().sh("sysctl -qw net.ipv4.conf.all.rp_filter=2");

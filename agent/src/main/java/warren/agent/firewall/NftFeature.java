@@ -35,6 +35,11 @@ public enum NftFeature {
             "CONFIG_NFT_FIB_INET",
             "VXLAN is disabled and all traffic uses WireGuard",
             "chain wr_route { type filter hook prerouting priority 0; fib saddr . iif oif exists; }"),
+    EARLY_REJECT(
+            "`reject` before routing (Linux 5.9)",
+            "connections to a removed container time out instead of being refused",
+            "chain wr_reset { type nat hook prerouting priority 100; %s %s; }"
+                    .formatted(UnusedAddresses.UNROUTED, UnusedAddresses.RESET)),
     DYNAMIC_SETS(
             "dynamic nftables sets",
             "underlay hosts that use overlay addresses are not reported",

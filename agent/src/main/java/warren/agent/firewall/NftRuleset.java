@@ -37,7 +37,8 @@ public record NftRuleset(
         Isolation isolation,
         List<Integer> served,
         Devices devices,
-        AccessFilters access) {
+        AccessFilters access,
+        UnusedAddresses unused) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = 51820;
 
@@ -191,6 +192,12 @@ public record NftRuleset(
         if (nat && !devices.all.isEmpty()) {
             DeviceRules.addDnsRedirect(script, devices);
         }
+        if (nat
+                && fib
+                && !missing.contains(NftFeature.REJECT)
+                && !missing.contains(NftFeature.EARLY_REJECT)) {
+            unused.addTo(script);
+        }
         return NftScript.DELETE + script.text(); // one transaction
     }
 
@@ -212,7 +219,8 @@ public record NftRuleset(
                         isolation,
                         served,
                         devices,
-                        access);
+                        access,
+                        unused);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || added.isEmpty() || loaded.containers.isEmpty()) {
             return null;

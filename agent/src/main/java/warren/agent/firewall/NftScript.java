@@ -28,6 +28,8 @@ final class NftScript {
         PREROUTING("filter hook prerouting priority -300"),
         /// Before Docker's.
         DESTINATION_NAT("nat hook prerouting priority -110"),
+        /// After all destination NAT. A `nat` chain sees only the first packet of a connection.
+        NEW_CONNECTION("nat hook prerouting priority 100"),
         EARLY_INPUT("filter hook input priority -1000"),
         LATE_INPUT("filter hook input priority 1000"),
         EARLY_FORWARD("filter hook forward priority -1000"),

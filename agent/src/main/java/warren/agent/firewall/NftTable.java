@@ -38,7 +38,8 @@ final class NftTable implements AutoCloseable {
                     NftRuleset.Isolation.NONE,
                     List.of(),
                     NftRuleset.Devices.NONE,
-                    AccessFilters.NONE);
+                    AccessFilters.NONE,
+                    UnusedAddresses.NONE);
 
     private final Nft nft;
     private final Path file;

@@ -14,6 +14,7 @@ import warren.agent.device.Device;
 import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.firewall.UnusedAddresses;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
@@ -136,7 +137,29 @@ public final class FirewallStep {
                         isolation(map),
                         served,
                         devices(map),
-                        admissions.filters()));
+                        admissions.filters(),
+                        unusedAddresses(map)));
+    }
+
+    private static UnusedAddresses unusedAddresses(NetworkMap map) {
+        ClusterDescriptor cluster = map.cluster();
+        List<UnusedAddresses.Block> blocks = new ArrayList<>();
+        for (IpPrefix block : map.blocks(map.own())) {
+            if (!block.isSingle()) { // a single address is released with its container
+                List<IpPrefix> network =
+                        cluster.network().around(block.address()).prefixes(cluster.id());
+                blocks.add(new UnusedAddresses.Block(block, network.getFirst()));
+                blocks.add(
+                        new UnusedAddresses.Block(
+                                NodeAddress.container(cluster.id(), block), network.getLast()));
+            }
+        }
+        return new UnusedAddresses(blocks, isolatedRanges(cluster));
+    }
+
+    private static List<IpPrefix> isolatedRanges(ClusterDescriptor cluster) {
+        IpPrefix all = cluster.network().separate();
+        return all == null ? List.of() : List.of(all, NodeAddress.container(cluster.id(), all));
     }
 
     private NftRuleset.Devices devices(NetworkMap map) {
@@ -157,7 +180,6 @@ public final class FirewallStep {
 
     static NftRuleset.Isolation isolation(NetworkMap map) {
         ClusterDescriptor cluster = map.cluster();
-        IpPrefix all = cluster.network().separate();
         List<IpPrefix> here =
                 map.local().attachedAddresses().stream()
                         .map(cluster.network()::around)
@@ -166,10 +188,9 @@ public final class FirewallStep {
                         .sorted(Comparator.comparing(ContainerNetwork::number))
                         .flatMap(network -> network.prefixes(cluster.id()).stream())
                         .toList();
-        return all == null || map.local().attachedAddresses().isEmpty()
+        return map.local().attachedAddresses().isEmpty()
                 ? NftRuleset.Isolation.NONE
-                : new NftRuleset.Isolation(
-                        List.of(all, NodeAddress.container(cluster.id(), all)), here);
+                : new NftRuleset.Isolation(isolatedRanges(cluster), here);
     }
 
     /// A container with an address conflict may send nothing.

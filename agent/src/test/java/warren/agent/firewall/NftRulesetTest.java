@@ -89,7 +89,7 @@ class NftRulesetTest {
     @Test
     void withoutRejectTheSamePacketsAreDropped() {
         assertEquals(
-                FULL.replaceAll("reject .*", "drop"),
+                Rulesets.FULL.text(Set.of(NftFeature.EARLY_REJECT)).replaceAll("reject .*", "drop"),
                 Rulesets.FULL.text(Set.of(NftFeature.REJECT)));
     }
 

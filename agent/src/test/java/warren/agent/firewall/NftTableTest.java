@@ -196,9 +196,10 @@ class NftTableTest {
     @CsvSource({
         "counter name, NAMED_COUNTERS",
         "counter, COUNTERS NAMED_COUNTERS",
-        "reject, REJECT",
-        "type nat, MASQUERADE",
-        "fib, FIB",
+        "reject, REJECT EARLY_REJECT",
+        "type nat, MASQUERADE EARLY_REJECT",
+        "fib, FIB EARLY_REJECT",
+        "tcp reset, EARLY_REJECT",
         "port set, PORT_REWRITING"
     })
     void aMissingFeatureDisablesOnlyItself(String syntax, String features) throws IOException {

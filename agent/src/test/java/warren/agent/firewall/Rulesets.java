@@ -64,7 +64,17 @@ final class Rulesets {
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
                 used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of(),
                 used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE,
-                used.contains(Use.ACCESS) ? access() : AccessFilters.NONE);
+                used.contains(Use.ACCESS) ? access() : AccessFilters.NONE,
+                new UnusedAddresses(
+                        List.of(
+                                block("10.100.4.0/26", "10.100.0.0/16"),
+                                block("fd22::a64:400/122", "fd22::/48"),
+                                block("10.100.200.0/29", "10.100.200.0/24")),
+                        isolation.all()));
+    }
+
+    private static UnusedAddresses.Block block(String prefix, String network) {
+        return new UnusedAddresses.Block(IpPrefix.parse(prefix), IpPrefix.parse(network));
     }
 
     private static AccessFilters access() {
@@ -129,7 +139,8 @@ final class Rulesets {
                 FULL.isolation(),
                 FULL.served(),
                 FULL.devices(),
-                FULL.access());
+                FULL.access(),
+                FULL.unused());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -144,7 +155,8 @@ final class Rulesets {
                 NftRuleset.Isolation.NONE,
                 List.of(),
                 NftRuleset.Devices.NONE,
-                AccessFilters.NONE);
+                AccessFilters.NONE,
+                UnusedAddresses.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.NftRuleset;
+import warren.agent.firewall.UnusedAddresses;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -80,7 +81,8 @@ class ProbeSocketTest {
                         NftRuleset.Isolation.NONE,
                         List.of(),
                         NftRuleset.Devices.NONE,
-                        AccessFilters.NONE);
+                        AccessFilters.NONE,
+                        UnusedAddresses.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }
