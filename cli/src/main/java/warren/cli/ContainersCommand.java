@@ -2,20 +2,27 @@
 package warren.cli;
 
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
+import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.api.AgentClient;
+import warren.control.api.ContainerDetail;
+import warren.control.api.Route;
+import warren.control.api.Routes;
+import warren.control.api.SharedContainer;
+import warren.control.text.Printable;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
@@ -29,54 +36,102 @@ final class ContainersCommand {
 
     private ContainersCommand() {}
 
+    /// @param rule null if the container has no access rule
+    /// @param shared the container itself if it is shared, and its shared sidecars
+    private record Row(
+            ContainerDetail detail, @Nullable String rule, List<SharedContainer> shared) {}
+
     private static int run(Arguments arguments, Console console) throws IOException {
-        List<ClusterContainer> containers = console.client().containers();
-        Map<List<String>, String> rules = rules(console);
-        Function<ClusterContainer, @Nullable String> rule =
-                it -> rules.get(List.of(it.nodeId(), it.address()));
+        List<Row> rows = rows(console.agent());
         if (arguments.has(Option.JSON)) {
-            ArrayNode all = JsonMapper.shared().createArrayNode();
-            for (ClusterContainer each : containers) {
-                ObjectNode tree = (ObjectNode) JsonMapper.shared().readTree(each.json());
-                all.add(rule.apply(each) == null ? tree : tree.put("allow", rule.apply(each)));
-            }
-            console.out().println(JsonMapper.shared().writeValueAsString(all));
-        } else if (containers.isEmpty()) {
+            console.out().println(json(rows));
+        } else if (rows.isEmpty()) {
             console.out().println("No containers are attached in this cluster.");
         } else {
-            String[] header = {"CONTAINER", "NODE", "NETWORK", "ADDRESS", "STATE", "ALLOW"};
-            int columns = rules.isEmpty() ? header.length - 1 : header.length;
-            Table table = new Table(Arrays.copyOf(header, columns));
-            for (ClusterContainer each : containers) {
-                String[] row = {
-                    each.name().isEmpty() ? "-" : each.name(),
-                    each.node(),
-                    each.network(),
-                    each.address(),
-                    each.state(),
-                    Objects.requireNonNullElse(rule.apply(each), "*")
-                };
-                table.add(Arrays.copyOf(row, columns));
-            }
-            table.print(console.out());
+            table(rows).print(console.out());
         }
         return Exit.DONE;
     }
 
-    /// By node ID and address. An older agent knows none.
-    private static Map<List<String>, String> rules(Console console) throws IOException {
-        Map<List<String>, String> all = new HashMap<>();
+    private static List<Row> rows(AgentClient agent) throws IOException {
+        List<ContainerDetail> containers = agent.call(Routes.CONTAINERS);
+        Map<List<String>, String> rules = new HashMap<>();
+        for (ContainerRule rule : listIfKnown(agent, Routes.RULES)) {
+            rules.put(
+                    List.of(rule.nodeId(), rule.address()),
+                    Objects.requireNonNullElse(rule.allow(), "?"));
+        }
+        Map<List<String>, List<SharedContainer>> shared =
+                listIfKnown(agent, Routes.SHARED).stream()
+                        .collect(Collectors.groupingBy(it -> List.of(it.nodeId(), it.address())));
+        List<Row> rows = new ArrayList<>();
+        for (ContainerDetail each : containers) {
+            List<String> key = List.of(each.container().nodeId(), each.container().address());
+            rows.add(new Row(each, rules.get(key), shared.getOrDefault(key, List.of())));
+        }
+        return rows;
+    }
+
+    /// Empty if the agent is older than the route.
+    private static <T> List<T> listIfKnown(AgentClient agent, Route<Route.Empty, List<T>> route)
+            throws IOException {
         try {
-            for (ContainerRule rule : console.client().rules()) {
-                all.put(
-                        List.of(rule.nodeId(), rule.address()),
-                        Objects.requireNonNullElse(rule.allow(), "?"));
-            }
+            return agent.call(route);
         } catch (RefusedException e) {
             if (!AgentClient.isUnknownRoute(e)) {
                 throw e;
             }
+            return List.of();
         }
-        return all;
+    }
+
+    private static String json(List<Row> rows) {
+        JsonMapper mapper = JsonMapper.shared();
+        ArrayNode all = mapper.createArrayNode();
+        for (Row row : rows) {
+            ObjectNode tree = (ObjectNode) mapper.readTree(row.detail.json());
+            if (row.rule != null) {
+                tree.put("allow", row.rule);
+            }
+            if (!row.shared.isEmpty()) {
+                tree.set("shared", mapper.readTree(Message.json(row.shared)));
+            }
+            all.add(tree);
+        }
+        return mapper.writeValueAsString(all);
+    }
+
+    private static Table table(List<Row> rows) {
+        Map<String, Function<Row, String>> columns = new LinkedHashMap<>();
+        columns.put("CONTAINER", it -> it.detail.container().name());
+        columns.put("NODE", it -> it.detail.container().node());
+        columns.put("NETWORK", it -> it.detail.container().network());
+        columns.put("ADDRESS", it -> it.detail.container().address());
+        columns.put("STATE", it -> it.detail.stateText());
+        if (rows.stream().anyMatch(it -> it.rule != null)) {
+            columns.put("ALLOW", it -> Objects.requireNonNullElse(it.rule, "*"));
+        }
+        if (rows.stream().anyMatch(it -> !it.shared.isEmpty())) {
+            columns.put("SHARED", it -> prefixes(it.shared));
+        }
+        Table table = new Table(columns.keySet().toArray(String[]::new));
+        for (Row row : rows) {
+            table.add(
+                    columns.values().stream()
+                            .map(it -> it.apply(row))
+                            .map(it -> it.isEmpty() ? "-" : it)
+                            .toArray(String[]::new));
+        }
+        return table;
+    }
+
+    /// Just "yes" if this node does not know the prefixes.
+    private static String prefixes(List<SharedContainer> shared) {
+        String all =
+                shared.stream()
+                        .flatMap(it -> it.prefixes().stream())
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        return all.isEmpty() && !shared.isEmpty() ? "yes" : Printable.of(all);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import warren.control.api.AgentClient;
+import warren.control.api.ContainerDetail;
 import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 import warren.control.api.RowDetail;
@@ -122,7 +123,7 @@ public final class ControlClient {
     }
 
     public List<ClusterContainer> containers() throws IOException {
-        return http.call(Routes.CONTAINERS);
+        return http.call(Routes.CONTAINERS).stream().map(ContainerDetail::container).toList();
     }
 
     public List<PeerStatus> peers() throws IOException {

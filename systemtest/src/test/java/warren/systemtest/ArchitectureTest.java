@@ -87,7 +87,9 @@ final class ArchitectureTest {
             agent.attach may use api problem kernel container host member map feature access reconcile
             agent.diagnostics.doctor may use problem kernel firewall device host member map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach
-            agent.docker may use api problem kernel store firewall container host member map feature reconcile attach config
+            agent.share may use container
+            agent.discovery may use api problem setting store config container host member map feature names share
+            agent.docker may use share api problem kernel store firewall container host member map feature reconcile attach config
             agent.diagnostics may use problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor api config kernel container""";
 
     /// Modules whose packages are all listed above.

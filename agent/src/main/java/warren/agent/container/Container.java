@@ -64,6 +64,11 @@ public record Container(
         return namespace == null ? SandboxPaths.resolve(netns) : netns;
     }
 
+    /// A container counts as starting until Docker has reported its name and health.
+    public Readiness readiness() {
+        return isUnnamed() ? Readiness.STARTING : names.availability().readiness();
+    }
+
     public boolean isCni() {
         return name.startsWith(CNI_PREFIX);
     }

@@ -73,9 +73,8 @@ public record ContainerFile(StateDirectory directory) {
     }
 
     private static void write(ContainerNames names, ObjectNode tree) {
-        tree.put("title", names.title())
-                .put("network", names.network())
-                .put("healthy", names.healthy());
+        tree.put("title", names.title()).put("network", names.network());
+        write(names.availability(), tree);
         names.aliases().forEach(tree.putArray("aliases")::add);
         names.links().forEach(tree.putObject("links")::put);
         names.engineNames().forEach(tree.putArray("engineNames")::add);
@@ -88,9 +87,42 @@ public record ContainerFile(StateDirectory directory) {
                 tree.path("title").stringValue(name),
                 strings(tree.path("aliases")),
                 tree.path("network").stringValue(""),
-                tree.path("healthy").booleanValue(true),
+                availability(tree),
                 links,
                 Set.copyOf(strings(tree.path("engineNames"))));
+    }
+
+    private static void write(Availability availability, ObjectNode tree) {
+        tree.put("healthy", availability.healthy())
+                .put("readiness", availability.readiness().label());
+        for (Share share : availability.shares()) {
+            tree.withArray("shares")
+                    .addObject()
+                    .put("id", share.id())
+                    .put("hash", share.hash())
+                    .put("readiness", share.readiness().label());
+        }
+    }
+
+    private static Availability availability(JsonNode tree) {
+        boolean healthy = tree.path("healthy").booleanValue(true);
+        return new Availability(
+                healthy,
+                Readiness.parse(
+                        tree.path("readiness").stringValue(""),
+                        healthy ? Readiness.READY : Readiness.UNHEALTHY),
+                tree.path("shares").valueStream().map(ContainerFile::share).toList());
+    }
+
+    private static Share share(JsonNode tree) {
+        String id = tree.required("id").stringValue("");
+        if (!id.matches("[0-9a-f]{" + Share.ID_LENGTH + "}")) {
+            throw new IllegalArgumentException("invalid ID of a shared container");
+        }
+        return new Share(
+                id,
+                tree.required("hash").intValue(),
+                Readiness.parse(tree.path("readiness").stringValue(""), Readiness.UNHEALTHY));
     }
 
     private static List<String> strings(JsonNode array) {

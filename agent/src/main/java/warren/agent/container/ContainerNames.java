@@ -10,7 +10,6 @@ import java.util.Set;
 /// @param title the container's name
 /// @param aliases its other names on this network: aliases, host name and short ID
 /// @param network the engine's name for the network, as in `db.warren`; empty if there is none
-/// @param healthy false while its health check is failing
 /// @param links names that only this container sees (`--link`), each with the name it stands for
 /// @param engineNames names that this container must look up in its engine, because they belong to
 ///     other containers on its non-Warren networks
@@ -18,7 +17,7 @@ public record ContainerNames(
         String title,
         List<String> aliases,
         String network,
-        boolean healthy,
+        Availability availability,
         Map<String, String> links,
         Set<String> engineNames) {
     public ContainerNames {
@@ -32,6 +31,6 @@ public record ContainerNames(
     }
 
     public static ContainerNames of(String title, List<String> aliases, String network) {
-        return new ContainerNames(title, aliases, network, true, Map.of(), Set.of());
+        return new ContainerNames(title, aliases, network, Availability.READY, Map.of(), Set.of());
     }
 }

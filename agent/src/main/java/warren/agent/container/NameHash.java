@@ -12,11 +12,12 @@ public final class NameHash {
 
     /// The first bytes of the name's SHA-256, in hex.
     public static String of(String name, int bytes) {
+        return HexFormat.of().formatHex(sha256(name.getBytes(StandardCharsets.UTF_8)), 0, bytes);
+    }
+
+    public static byte[] sha256(byte[] bytes) {
         try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(name.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, bytes);
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }

@@ -5,7 +5,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import warren.agent.share.EncodedDescription;
+import warren.agent.share.ShareLabel;
 
 /// The Docker Engine API. Thread-safe. Calls block, up to a timeout.
 interface DockerApi {
@@ -37,6 +40,11 @@ interface DockerApi {
     /// @param body JSON, or empty
     /// @return the response, with only the fields that [DockerFields] selects
     Response request(String method, String path, String body) throws IOException;
+
+    /// Inspects a shared container.
+    ///
+    /// @return null if the description is too large
+    @Nullable EncodedDescription describe(String id, ShareLabel share) throws IOException;
 
     default Response get(String path) throws IOException {
         return request("GET", path, "");

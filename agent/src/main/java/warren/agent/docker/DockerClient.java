@@ -2,6 +2,7 @@
 package warren.agent.docker;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.net.URLEncoder;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +20,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.problem.Refusal;
+import warren.agent.share.EncodedDescription;
+import warren.agent.share.ShareLabel;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
@@ -71,12 +75,39 @@ final class DockerClient implements DockerApi {
 
     @Override
     public Response request(String method, String path, String body) throws IOException {
+        return exchange(
+                method,
+                path,
+                body,
+                response ->
+                        new Response(response.status(), DockerFields.read(path, response.body())));
+    }
+
+    @Override
+    public @Nullable EncodedDescription describe(String id, ShareLabel share) throws IOException {
+        ResponseReader<Optional<EncodedDescription>> reader =
+                response ->
+                        Optional.ofNullable(DescriptionReader.read(successful(response), share));
+        return exchange("GET", "/containers/" + id + "/json", "", reader).orElse(null);
+    }
+
+    private static InputStream successful(UnixHttp.Response response) throws IOException {
+        if (response.status() != 200) {
+            throw new IOException("HTTP status " + response.status());
+        }
+        return response.body();
+    }
+
+    private interface ResponseReader<T> {
+        T read(UnixHttp.Response response) throws IOException;
+    }
+
+    private <T> T exchange(String method, String path, String body, ResponseReader<T> reader)
+            throws IOException {
         String target = versionPrefix() + path;
         UnixHttp http = connect();
         try (http) {
-            UnixHttp.Response response =
-                    http.send(method, target, body.getBytes(StandardCharsets.UTF_8));
-            return new Response(response.status(), DockerFields.read(path, response.body()));
+            return reader.read(http.send(method, target, body.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException | JacksonException e) {
             throw failure(method + " " + path, e);
         }
@@ -93,13 +124,10 @@ final class DockerClient implements DockerApi {
                         + URLEncoder.encode(DockerEvent.FILTER, StandardCharsets.UTF_8);
         UnixHttp http = connect();
         try {
-            UnixHttp.Response response = http.send("GET", path, new byte[0]);
-            if (response.status() != 200) {
-                throw new IOException("HTTP status " + response.status());
-            }
+            InputStream events = successful(http.send("GET", path, new byte[0]));
             http.clearTimeout();
             // Given bytes, the parser would block here to detect their encoding.
-            Reader text = new InputStreamReader(response.body(), StandardCharsets.UTF_8);
+            Reader text = new InputStreamReader(events, StandardCharsets.UTF_8);
             return new EventStream(http, JsonMapper.shared().createParser(text));
         } catch (IOException e) {
             http.close();

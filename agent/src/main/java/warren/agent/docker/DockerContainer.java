@@ -8,11 +8,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.AccessRule;
+import warren.agent.share.EncodedDescription;
 
-/// The parts of `docker inspect` that determine a container's DNS names and access rules.
-record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
+/// The parts of `docker inspect` that determine a container's DNS names, readiness and access
+/// rules.
+///
+/// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
+record DockerContainer(
+        String name,
+        DockerState state,
+        StopSettings stop,
+        DockerLabels labels,
+        String networkMode,
+        List<Endpoint> endpoints) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
@@ -55,8 +66,13 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
                                 ruleSource(inspect, endpoint)));
             }
         }
-        String health = inspect.at("/State/Health/Status").stringValue("");
-        return new DockerContainer(name, !health.equals("unhealthy"), endpoints);
+        return new DockerContainer(
+                name,
+                DockerState.parse(inspect.path("State")),
+                StopSettings.parse(inspect.path("Config")),
+                DockerLabels.parse(inspect.at("/Config/Labels")),
+                inspect.at("/HostConfig/NetworkMode").stringValue(""),
+                endpoints);
     }
 
     private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {
@@ -95,14 +111,22 @@ record DockerContainer(String name, boolean healthy, List<Endpoint> endpoints) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    DockerContainer withHealth(boolean next) {
-        return new DockerContainer(name, next, endpoints);
+    DockerContainer after(String action) {
+        return new DockerContainer(name, state.after(action), stop, labels, networkMode, endpoints);
+    }
+
+    DockerContainer with(@Nullable EncodedDescription description) {
+        var described = new DockerLabels(labels.share(), labels.unknown(), description);
+        return new DockerContainer(name, state, stop, described, networkMode, endpoints);
     }
 
     DockerContainer without(String networkId) {
         return new DockerContainer(
                 name,
-                healthy,
+                state,
+                stop,
+                labels,
+                networkMode,
                 endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());
     }
 }

@@ -29,6 +29,7 @@ import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.problem.ProblemCode;
+import warren.agent.share.OwnDescriptions;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
@@ -56,6 +57,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     private final NodeFiles files;
     private final ClusterDescriptor cluster;
     private final Attachments attachments;
+    private final OwnDescriptions descriptions;
     private final DockerNetworks networks;
     private final DockerPlugin plugin;
     private final DockerApi docker;
@@ -69,7 +71,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
     /// Null unless the driver is being served. Replaced under the lock.
     private volatile @Nullable Driver driver;
 
-    public DockerEngine(NodeCore core, Attachments attachments) {
+    public DockerEngine(NodeCore core, Attachments attachments, OwnDescriptions descriptions) {
+        this.descriptions = descriptions;
         this.host = core.host();
         this.files = core.files();
         this.cluster = core.cluster();
@@ -149,8 +152,11 @@ public final class DockerEngine implements AutoCloseable, Feature {
 
     public List<Finding> problems() {
         Driver now = driver;
-        if (now == null || !now.watch.isDockerStopped()) {
+        if (now == null) {
             return List.of();
+        }
+        if (!now.watch.isDockerStopped()) {
+            return now.watch.labelProblems();
         }
         String problem = "Docker is enabled on this node, but is not running";
         return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
@@ -261,6 +267,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                     new DockerWatch(
                             docker,
                             attachments,
+                            descriptions,
                             background,
                             this::wakeLoop,
                             this::reconcileNetworks);

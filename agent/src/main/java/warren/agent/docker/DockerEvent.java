@@ -10,12 +10,18 @@ import tools.jackson.core.JsonToken;
 ///
 /// @param container the container's ID; empty if the event concerns only a network
 /// @param network the network's ID; empty for container events
-record DockerEvent(String action, String container, String network) {
-    /// Selects the events that affect names or networks.
+/// @param signal the number of the signal in a `kill` event; empty for other events
+record DockerEvent(String action, String container, String network, String signal) {
+    /// Selects the events that affect names, readiness or networks.
     static final String FILTER =
             """
     {"type":["container","network"],\
-    "event":["create","start","rename","health_status","connect","disconnect","destroy"]}""";
+    "event":["create","start","rename","health_status","connect","disconnect","destroy",\
+            "kill","die","pause","unpause"]}""";
+
+    DockerEvent(String action, String container, String network) {
+        this(action, container, network, "");
+    }
 
     /// Reads one event without reading ahead. Skips a container's attributes, which include its
     /// image's labels and can have any name and size.
@@ -23,6 +29,7 @@ record DockerEvent(String action, String container, String network) {
         String action = "";
         String actor = "";
         String container = "";
+        String signal = "";
         boolean isNetwork = false;
         do {
             JsonToken token = json.nextToken();
@@ -36,12 +43,14 @@ record DockerEvent(String action, String container, String network) {
                     case "/Actor/ID" -> actor = json.getString();
                     case "/Actor/Attributes/container" ->
                             container = isNetwork ? json.getString() : "";
+                    case "/Actor/Attributes/signal" ->
+                            signal = action.equals("kill") ? BoundedText.read(json) : "";
                     default -> {}
                 }
             }
         } while (!json.streamReadContext().inRoot());
         return isNetwork
                 ? new DockerEvent(action, container, actor)
-                : new DockerEvent(action, actor, "");
+                : new DockerEvent(action, actor, "", signal);
     }
 }

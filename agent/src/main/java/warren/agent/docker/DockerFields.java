@@ -3,6 +3,7 @@ package warren.agent.docker;
 
 import java.io.InputStream;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.filter.FilteringParserDelegate;
@@ -42,7 +43,16 @@ final class DockerFields extends TokenFilter {
                     "RestartPolicy",
                     "State",
                     "Subnet",
+                    "Paused",
+                    "Running",
+                    "StopSignal",
+                    "StopTimeout",
+                    "NetworkMode",
                     "message");
+
+    /// Includes misspellings such as `Warren_share`.
+    private static final Pattern WARREN_LABEL =
+            Pattern.compile("(?i) *warren([.]|.?(share|allow))");
 
     /// Objects whose keys are network names or IDs.
     private static final Set<String> MAPS = Set.of("Containers", "Networks");
@@ -55,12 +65,12 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// Of a container's labels, only a misplaced access rule matters.
+    /// Of a container's labels, only those meant for Warren are read.
     private static final TokenFilter CONTAINER_LABELS =
             new TokenFilter() {
                 @Override
                 public @Nullable TokenFilter includeProperty(String name) {
-                    return name.equals(AccessRule.OPTION) ? FILTER : null;
+                    return WARREN_LABEL.matcher(name).lookingAt() ? FILTER : null;
                 }
             };
 
@@ -75,16 +85,18 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// Reads each access rule as an empty string. Only the rule's presence is used, and a label can
-    /// have any size.
-    private static final class WithoutRuleText extends JsonParserDelegate {
-        WithoutRuleText(JsonParser parser) {
+    /// Truncates the values of Warren's labels and options, which can have any size.
+    private static final class BoundedLabels extends JsonParserDelegate {
+        BoundedLabels(JsonParser parser) {
             super(parser);
         }
 
         @Override
         public String getString() {
-            return AccessRule.OPTION.equals(currentName()) ? "" : super.getString();
+            String name = currentName();
+            return name != null && WARREN_LABEL.matcher(name).lookingAt()
+                    ? BoundedText.read(delegate)
+                    : super.getString();
         }
     }
 
@@ -105,7 +117,7 @@ final class DockerFields extends TokenFilter {
     static JsonNode read(String path, InputStream json) {
         TokenFilter filter = path.startsWith("/networks") ? NETWORK : FILTER;
         JsonMapper mapper = JsonMapper.shared();
-        try (JsonParser all = new WithoutRuleText(mapper.createParser(json));
+        try (JsonParser all = new BoundedLabels(mapper.createParser(json));
                 JsonParser some =
                         new FilteringParserDelegate(
                                 all, filter, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true)) {

@@ -4,13 +4,21 @@ package warren.agent.docker;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
+import warren.agent.container.Readiness;
+import warren.agent.container.Share;
 
 /// The running containers, kept current from events. Confined to the Docker loop.
 ///
@@ -30,9 +38,23 @@ final class DockerInventory {
     /// The containers that a resync has discovered. Cleared once all of them have been inspected.
     private final Set<String> loading = new HashSet<>();
 
+    /// The containers that a resync has listed, until an inspection of them succeeds.
+    private final Set<String> unknown = new HashSet<>();
+
+    private final StopSignals signals;
+    private final Function<String, Availability> published;
     private boolean failed;
 
-    DockerInventory(DockerApi docker, Executor background, Executor loop) {
+    /// @param published what the node publishes now, by the key of an endpoint. After a start, that
+    ///     is what the previous agent knew
+    DockerInventory(
+            DockerApi docker,
+            Executor background,
+            Executor loop,
+            LongSupplier clock,
+            Function<String, Availability> published) {
+        this.signals = new StopSignals(clock);
+        this.published = published;
         this.docker = docker;
         this.background = background;
         this.loop = loop;
@@ -42,9 +64,12 @@ final class DockerInventory {
     void resync(Set<String> ids) {
         failed = false;
         containers.keySet().retainAll(ids);
+        signals.retain(ids);
+        unknown.retainAll(ids);
         for (String id : ids) {
             if (!containers.containsKey(id) && !inspecting.contains(id)) {
                 loading.add(id);
+                unknown.add(id);
             }
             inspect(id);
         }
@@ -64,15 +89,16 @@ final class DockerInventory {
             stale.add(id);
         }
         switch (event.action()) {
-            case "connect", "start", "rename" -> inspect(id);
+            case "connect", "rename" -> inspect(id);
+            case "start" -> {
+                signals.forget(id);
+                inspect(id);
+            }
+            case "kill" -> signals.add(id, event.signal());
             case "disconnect" ->
                     containers.computeIfPresent(id, (_, it) -> it.without(event.network()));
-            case "health_status: healthy" ->
-                    containers.computeIfPresent(id, (_, it) -> it.withHealth(true));
-            case "health_status: unhealthy" ->
-                    containers.computeIfPresent(id, (_, it) -> it.withHealth(false));
             case "destroy" -> containers.remove(id);
-            default -> {}
+            default -> containers.computeIfPresent(id, (_, it) -> it.after(event.action()));
         }
     }
 
@@ -82,10 +108,18 @@ final class DockerInventory {
             loading.clear();
         }
         DockerNames snapshot = new DockerNames(containers.values(), keys);
+        DockerShares shares = shares(keys);
         Map<String, ContainerNames> names = new HashMap<>();
         containers.forEach(
                 (id, container) -> {
-                    Map<String, ContainerNames> own = snapshot.of(container);
+                    Map<String, ContainerNames> own =
+                            snapshot.of(
+                                    container,
+                                    key ->
+                                            new Availability(
+                                                    container.state().isHealthy(),
+                                                    readiness(id, container),
+                                                    sharesAt(key, shares)));
                     // A container that is also on a bridge keeps its stored names until the other
                     // containers on that bridge have been inspected.
                     if (!loading.contains(id) || own.size() == container.endpoints().size()) {
@@ -93,6 +127,40 @@ final class DockerInventory {
                     }
                 });
         return names;
+    }
+
+    DockerShares shares(Set<String> keys) {
+        return new DockerShares(containers, unknown, keys, this::readiness);
+    }
+
+    /// After a start of the agent, a sidecar stays shared while it waits for its inspection.
+    private List<Share> sharesAt(String key, DockerShares shares) {
+        Stream<Share> waiting =
+                unknown.isEmpty()
+                        ? Stream.empty()
+                        : published.apply(key).shares().stream()
+                                .filter(
+                                        share ->
+                                                unknown.stream()
+                                                        .anyMatch(id -> id.startsWith(share.id())));
+        return Stream.concat(shares.at(key).stream(), waiting)
+                .sorted(Comparator.comparing(Share::id))
+                .toList();
+    }
+
+    private Readiness readiness(String id, DockerContainer container) {
+        return signals.remainingNanos(id, container.stop()) > 0
+                ? Readiness.STOPPING
+                : container.state().readiness();
+    }
+
+    /// How long until the next container no longer counts as stopping.
+    long nanosUntilChange() {
+        return containers.entrySet().stream()
+                .mapToLong(it -> signals.remainingNanos(it.getKey(), it.getValue().stop()))
+                .filter(it -> it > 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /// Where each endpoint's access rule is written, by the endpoint's key.
@@ -106,42 +174,62 @@ final class DockerInventory {
 
     private void inspect(String id) {
         if (inspecting.add(id)) {
-            background.execute(
-                    () -> {
-                        DockerApi.Response response = fetch(id);
-                        loop.execute(() -> inspected(id, response));
-                    });
+            background.execute(() -> inspectInBackground(id));
         }
     }
 
-    private DockerApi.@Nullable Response fetch(String id) {
+    private void inspectInBackground(String id) {
         try {
-            DockerApi.Response response = docker.get("/containers/" + id + "/json");
-            if (!response.isSuccess() && response.status() != 404) {
-                throw new IOException(response.message());
-            }
-            return response;
+            DockerContainer container = fetch(id);
+            loop.execute(() -> inspected(id, container));
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
                     "cannot inspect container id={0} reason={1}",
                     id,
                     e.getMessage());
-            return null;
+            loop.execute(() -> inspectionFailed(id));
         }
     }
 
-    private void inspected(String id, DockerApi.@Nullable Response response) {
-        inspecting.remove(id);
-        if (response == null) {
-            failed = true;
-        } else if (response.isSuccess()) {
-            containers.put(id, DockerContainer.parse(response.body()));
-        } else {
-            containers.remove(id);
+    /// Null if the container is gone.
+    private @Nullable DockerContainer fetch(String id) throws IOException {
+        DockerApi.Response response = docker.get("/containers/" + id + "/json");
+        if (response.status() == 404) {
+            return null;
         }
-        if (stale.remove(id) && response != null) {
+        if (!response.isSuccess()) {
+            throw new IOException(response.message());
+        }
+        DockerContainer container = DockerContainer.parse(response.body());
+        // A second request, because the response lists the variables before the label that selects
+        // them.
+        return container.state().running() && container.labels().isShared()
+                ? container.with(docker.describe(id, container.labels().share()))
+                : container;
+    }
+
+    private void inspectionFailed(String id) {
+        inspecting.remove(id);
+        stale.remove(id);
+        failed = true;
+    }
+
+    private void inspected(String id, @Nullable DockerContainer container) {
+        inspecting.remove(id);
+        if (unknown.remove(id) && container != null && wasStopping(container)) {
+            signals.add(id, String.valueOf(container.stop().signal()));
+        }
+        containers.compute(id, (_, _) -> container);
+        if (stale.remove(id)) {
             inspect(id);
         }
+    }
+
+    /// Whether the previous agent saw the container's stop signal. A restart would have given the
+    /// container new endpoints.
+    private boolean wasStopping(DockerContainer container) {
+        return container.endpoints().stream()
+                .anyMatch(it -> published.apply(it.key()).readiness() == Readiness.STOPPING);
     }
 }

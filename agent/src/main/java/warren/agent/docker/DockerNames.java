@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
 import warren.agent.docker.DockerContainer.Endpoint;
 
@@ -37,7 +39,8 @@ final class DockerNames {
     }
 
     /// The names of a container's Warren endpoints, by key.
-    Map<String, ContainerNames> of(DockerContainer container) {
+    Map<String, ContainerNames> of(
+            DockerContainer container, Function<String, Availability> availabilityByKey) {
         Map<String, ContainerNames> names = new HashMap<>();
         for (Endpoint endpoint : container.endpoints()) {
             if (isWarren(endpoint)) {
@@ -47,7 +50,7 @@ final class DockerNames {
                                 container.name(),
                                 endpoint.names().subList(1, endpoint.names().size()),
                                 endpoint.network(),
-                                container.healthy(),
+                                availabilityByKey.apply(endpoint.key()),
                                 endpoint.links(),
                                 engineNames(container)));
             }

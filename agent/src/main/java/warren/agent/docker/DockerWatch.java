@@ -18,11 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.attach.Attachments;
+import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.docker.DockerContainer.RuleSource;
 import warren.agent.host.Loop;
 import warren.agent.problem.ProblemCode;
+import warren.agent.share.OwnDescriptions;
 import warren.control.Finding;
 
 /// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
@@ -40,6 +42,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
 
     private final DockerApi docker;
     private final Attachments attachments;
+    private final OwnDescriptions descriptions;
     private final Runnable wakeLoop;
     private final Loop.Work<Boolean> reconcileNetworks;
     private final DockerSubscription subscription;
@@ -50,6 +53,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     /// burst of events leads to a single update of the names.
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
+    /// The time of the current [#run].
+    private long runNanos;
+
     private boolean resyncNow;
     private boolean networksDue;
     private long resyncNanos;
@@ -59,6 +65,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private boolean consistent;
     private boolean networksFailed;
     private volatile Map<String, RuleSource> ruleSources = Map.of();
+    private volatile DockerShares shares = DockerShares.NONE;
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -67,14 +74,18 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     DockerWatch(
             DockerApi docker,
             Attachments attachments,
+            OwnDescriptions descriptions,
             Executor background,
             Runnable wakeLoop,
             Loop.Work<Boolean> reconcileNetworks) {
         this.docker = docker;
         this.attachments = attachments;
+        this.descriptions = descriptions;
         this.wakeLoop = wakeLoop;
         this.reconcileNetworks = reconcileNetworks;
-        this.inventory = new DockerInventory(docker, background, this::post);
+        this.inventory =
+                new DockerInventory(
+                        docker, background, this::post, () -> runNanos, this::published);
         this.recovery = new DockerRecovery(docker, attachments, background);
         this.subscription =
                 new DockerSubscription(
@@ -127,6 +138,19 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         };
     }
 
+    /// Reports mistakes in the containers' labels.
+    List<Finding> labelProblems() {
+        return shares.problems();
+    }
+
+    private Availability published(String key) {
+        return attachments.all().stream()
+                .filter(it -> it.name().equals(key))
+                .map(it -> it.names().availability())
+                .findFirst()
+                .orElse(Availability.READY);
+    }
+
     private void post(Runnable task) {
         inbox.add(task);
         wakeLoop.run();
@@ -144,6 +168,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
 
     @Override
     public long run(long nowNanos) throws IOException {
+        runNanos = nowNanos;
         for (Runnable task = inbox.poll(); task != null; task = inbox.poll()) {
             task.run();
         }
@@ -167,7 +192,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         if (networksDue) {
             reconcileNetworks();
         }
-        return nowNanos + (networksDue ? DockerSubscription.RETRY_NANOS : REPAIR_NANOS);
+        long pauseNanos = networksDue ? DockerSubscription.RETRY_NANOS : REPAIR_NANOS;
+        return nowNanos + Math.min(pauseNanos, inventory.nanosUntilChange());
     }
 
     /// @return whether every address belongs to a known container
@@ -175,6 +201,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         Set<String> held = held(attachments);
         Map<String, ContainerNames> names = inventory.names(held);
         ruleSources = inventory.ruleSources();
+        shares = inventory.shares(held);
+        descriptions.set(shares.descriptions()); // before other nodes learn of them
         attachments.setNames(names);
         return names.size() == held.size();
     }
@@ -183,7 +211,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         JsonNode listed = docker.list("/containers/json?all=true", "containers");
         inventory.resync(
                 listed.valueStream()
-                        .filter(it -> !DockerContainer.parse(it).endpoints().isEmpty())
+                        .filter(DockerWatch::isRelevant)
                         .map(it -> it.path("Id").stringValue(""))
                         .collect(Collectors.toSet()));
         resyncNow = false;
@@ -191,6 +219,13 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         consistentNanos = nowNanos;
         networksDue = true;
         recovery.run(listed, nowNanos);
+    }
+
+    /// A shared sidecar has no endpoint, but a label for Warren.
+    private static boolean isRelevant(JsonNode listed) {
+        return !DockerContainer.parse(listed).endpoints().isEmpty()
+                || (!listed.path("Labels").isEmpty()
+                        && listed.path("State").stringValue("").matches("running|paused"));
     }
 
     private void reconcileNetworks() {

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
@@ -36,7 +37,7 @@ public final class NameReplica {
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
     private volatile int omitted;
     private volatile boolean current;
-    private volatile Runnable listener = () -> {};
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     NameReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
         this.host = host;
@@ -59,7 +60,7 @@ public final class NameReplica {
 
     /// @param changed runs on the gossip loop after [#all] has changed, and must not block
     public void onChange(Runnable changed) {
-        listener = changed;
+        listeners.add(changed);
     }
 
     /// How many of this node's names gossip has no room for.
@@ -118,7 +119,7 @@ public final class NameReplica {
         if (outdated) {
             outdated = false;
             names = Map.copyOf(gossip.names());
-            listener.run();
+            listeners.forEach(Runnable::run);
         }
         current = gossip.areNamesCurrent();
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import warren.agent.container.Container;
+import warren.agent.container.Readiness;
 import warren.agent.device.Device;
 import warren.agent.map.NetworkMap;
 import warren.cluster.network.NetworkEntry;
@@ -19,11 +20,18 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
+import warren.control.api.ContainerDetail;
 import warren.net.IpAddress;
 
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
 /// node.
 final class ContainerList {
+
+    private static final String UNKNOWN = "unknown";
+    private static final Comparator<ClusterContainer> ORDER =
+            Comparator.comparing(ClusterContainer::name)
+                    .thenComparing(ClusterContainer::node)
+                    .thenComparing(ClusterContainer::address);
 
     private final NetworkMap map;
     private final NetworkTable networks;
@@ -35,35 +43,48 @@ final class ContainerList {
     }
 
     /// Sorted by name, then by node.
-    List<ClusterContainer> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
-        List<ClusterContainer> all = new ArrayList<>();
+    List<ContainerDetail> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+        List<ContainerDetail> all = new ArrayList<>();
         for (Container container : local.containers().values()) {
             String name = container.isUnnamed() ? "" : container.title();
             IpAddress address = container.address();
-            String state = state(local.starting().contains(address), container.names().healthy());
-            all.add(entry(name, map.own(), address, state));
+            String state =
+                    state(
+                            local.starting().contains(address),
+                            container.names().availability().healthy());
+            all.add(entry(name, map.own(), address, state, container.readiness()));
         }
 
         for (Device device : local.devices().values()) { // as other nodes list them
-            all.add(entry(device.name(), map.own(), device.address(), state(false, true)));
+            all.add(
+                    entry(
+                            device.name(),
+                            map.own(),
+                            device.address(),
+                            state(false, true),
+                            Readiness.READY));
         }
         for (Member peer : map.peers()) {
             Map<IpAddress, List<String>> byAddress = new HashMap<>();
             for (NamedAddress each : published.getOrDefault(peer.id(), List.of())) {
                 byAddress.computeIfAbsent(each.address(), _ -> new ArrayList<>()).add(each.name());
             }
+            Map<IpAddress, Readiness> unready =
+                    NameEncoding.unready(published.getOrDefault(peer.id(), List.of()));
             byAddress.forEach(
                     (address, names) -> {
                         if (peer.id().equals(map.owner(address))
                                 && !isNodeItself(peer.record(), names)) {
-                            all.add(remote(peer, address, names));
+                            all.add(
+                                    remote(
+                                            peer,
+                                            address,
+                                            names,
+                                            unready.getOrDefault(address, Readiness.READY)));
                         }
                     });
         }
-        all.sort(
-                Comparator.comparing(ClusterContainer::name)
-                        .thenComparing(ClusterContainer::node)
-                        .thenComparing(ClusterContainer::address));
+        all.sort(Comparator.comparing(ContainerDetail::container, ORDER));
         return all;
     }
 
@@ -72,12 +93,17 @@ final class ContainerList {
         return names.equals(List.of(NamedAddress.ofTitle(node.name())));
     }
 
-    private ClusterContainer remote(Member peer, IpAddress address, List<String> names) {
+    private ContainerDetail remote(
+            Member peer, IpAddress address, List<String> names, Readiness readiness) {
         boolean healthy = !names.contains(NameEncoding.UNHEALTHY);
         String state = state(names.contains(NameEncoding.STARTING), healthy);
         String name = Objects.requireNonNullElse(NameEncoding.title(names), "");
         return entry(
-                name, peer.record(), address, peer.state() == MemberState.DEAD ? "unknown" : state);
+                name,
+                peer.record(),
+                address,
+                peer.state() == MemberState.DEAD ? UNKNOWN : state,
+                readiness);
     }
 
     private static String state(boolean starting, boolean healthy) {
@@ -87,11 +113,19 @@ final class ContainerList {
         return healthy ? "running" : "unhealthy";
     }
 
-    private ClusterContainer entry(String name, NodeRecord node, IpAddress address, String state) {
+    private ContainerDetail entry(
+            String name, NodeRecord node, IpAddress address, String state, Readiness readiness) {
         String network =
                 networkNames.computeIfAbsent(map.cluster().network().around(address), this::name);
-        return new ClusterContainer(
-                name, node.name(), node.id().toString(), network, address.toString(), state);
+        var container =
+                new ClusterContainer(
+                        name,
+                        node.name(),
+                        node.id().toString(),
+                        network,
+                        address.toString(),
+                        state);
+        return new ContainerDetail(container, state.equals(UNKNOWN) ? UNKNOWN : readiness.label());
     }
 
     String name(ContainerNetwork network) {

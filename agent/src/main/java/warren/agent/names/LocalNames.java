@@ -66,6 +66,8 @@ record LocalNames(
             if (nowNanos - since < START_NANOS) {
                 awaited.add(container.address());
                 names.add(new NamedAddress(NameEncoding.STARTING, container.address()));
+                // Published now, so that the names cannot reach another node before this marker.
+                names.add(new NamedAddress(NameEncoding.UNREADY, container.address()));
             }
         }
         // A container on the node's own network takes over its name.
@@ -78,7 +80,7 @@ record LocalNames(
         // Last, so that they are left out before containers if gossip cannot carry all names.
         admitted.forEach(
                 it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
-        names.sort(Comparator.comparing(NameEncoding::isDispensable));
+        names.sort(Comparator.comparing(NameEncoding::omissionOrder));
         return new LocalNames(
                 byAddress,
                 admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),

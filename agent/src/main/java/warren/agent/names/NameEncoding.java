@@ -3,15 +3,21 @@ package warren.agent.names;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.NameHash;
+import warren.agent.container.Readiness;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
 
 /// How a container's names are published.
 ///
@@ -24,6 +30,20 @@ final class NameEncoding {
     static final String STARTING = "starting" + RESERVED;
 
     static final String UNHEALTHY = "unhealthy" + RESERVED;
+
+    /// The container's health check has not passed yet.
+    static final String UNREADY = "unready" + RESERVED;
+
+    private static final Map<String, Readiness> STATES =
+            Map.of(
+                    UNREADY,
+                    Readiness.STARTING,
+                    UNHEALTHY,
+                    Readiness.UNHEALTHY,
+                    "paused" + RESERVED,
+                    Readiness.PAUSED,
+                    "stopping" + RESERVED,
+                    Readiness.STOPPING);
 
     /// The container has an access rule.
     static final String PROTECTED = "rule" + RESERVED;
@@ -49,9 +69,17 @@ final class NameEncoding {
         if (container.rule() != null) {
             names.add(PROTECTED);
         }
-        if (!container.names().healthy()) {
+        Availability availability = container.names().availability();
+        if (!availability.healthy()) {
             names.add(UNHEALTHY);
         }
+        STATES.forEach(
+                (marker, state) -> {
+                    if (state == availability.readiness() && !names.contains(marker)) {
+                        names.add(marker);
+                    }
+                });
+        availability.shares().forEach(share -> names.add(ShareMarker.encode(share)));
         return names.stream().map(name -> new NamedAddress(name, container.address())).toList();
     }
 
@@ -65,9 +93,25 @@ final class NameEncoding {
                 .toList();
     }
 
-    /// Whether to give this name up first when a node has more than gossip carries.
-    static boolean isDispensable(NamedAddress name) {
-        return SHORT_ID.matcher(name.name()).matches();
+    /// When a node has more names than gossip carries, it omits those with the highest number.
+    static int omissionOrder(NamedAddress name) {
+        if (SHORT_ID.matcher(name.name()).matches()) {
+            return 2;
+        }
+        return ShareMarker.isMarker(name.name()) ? 1 : 0;
+    }
+
+    /// The state of each address that is not ready, from all the names that one node publishes.
+    static Map<IpAddress, Readiness> unready(List<NamedAddress> published) {
+        Map<IpAddress, Readiness> states = new HashMap<>();
+        for (NamedAddress each : published) {
+            Readiness state =
+                    each.name().equals(STARTING) ? Readiness.STARTING : STATES.get(each.name());
+            if (state != null) {
+                states.merge(each.address(), state, BinaryOperator.maxBy(Readiness::compareTo));
+            }
+        }
+        return Map.copyOf(states);
     }
 
     /// A name as gossip carries it: itself, or its hash if it is too long or has other characters.

@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Readiness;
 import warren.agent.map.NetworkMap;
+import warren.agent.names.Selection.Rank;
+import warren.agent.names.Selection.Replica;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -25,15 +28,6 @@ import warren.net.IpAddress;
 /// nodes that publish its name. Thread-safe.
 @SuppressWarnings("ReferenceEquality") // each input is replaced when it changes
 final class NameTable {
-    /// Only the addresses of the best rank are returned.
-    private enum Rank {
-        HEALTHY,
-        /// Reachable, and healthy when its node's agent last answered.
-        UNMONITORED,
-        UNHEALTHY,
-        NODE,
-        UNREACHABLE
-    }
 
     private record Entry(Node node, IpAddress address) {}
 
@@ -41,16 +35,12 @@ final class NameTable {
     private static final class Node {
         final NodeId id;
         final List<NamedAddress> published;
-        final Set<IpAddress> unhealthy;
+        final Map<IpAddress, Readiness> unready;
 
         Node(NodeId id, List<NamedAddress> published) {
             this.id = id;
             this.published = published;
-            this.unhealthy =
-                    published.stream()
-                            .filter(it -> it.name().equals(NameEncoding.UNHEALTHY))
-                            .map(NamedAddress::address)
-                            .collect(Collectors.toUnmodifiableSet());
+            this.unready = NameEncoding.unready(published);
         }
 
         List<String> namesOf(IpAddress address) {
@@ -129,6 +119,9 @@ final class NameTable {
 
     private static Stream<String> keys(NamedAddress published) {
         String name = published.name();
+        if (ShareMarker.isMarker(name)) {
+            return Stream.empty(); // no query asks for it
+        }
         return IntStream.range(0, name.endsWith(NameEncoding.RESERVED) ? 1 : name.length())
                 .filter(at -> at == 0 || name.charAt(at) == '.')
                 .mapToObj(name::substring);
@@ -138,28 +131,29 @@ final class NameTable {
         return index.getOrDefault(key, List.of());
     }
 
-    /// The IPv4 addresses of a name on the given networks, local ones first.
+    /// The IPv4 addresses of a name's best replicas on the given networks, local ones first.
     ///
     /// @param withNodes whether a node's own name counts
-    synchronized List<IpAddress> find(
+    List<IpAddress> find(String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
+        return Selection.BEST.select(replicas(name, networks, withNodes), null);
+    }
+
+    /// Like [#find], but returns the replicas of every rank.
+    synchronized List<Replica> replicas(
             String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        List<Entry> found = new ArrayList<>();
-        Rank best = Rank.UNREACHABLE;
-        for (Entry entry : entries(NameEncoding.key(name))) {
-            boolean isNode = isNode(entry, name);
-            Rank rank = rank(entry, isNode);
-            if ((isNode && !withNodes) || rank.compareTo(best) > 0 || !counts(entry, networks)) {
-                continue;
-            }
-            if (rank != best) {
-                found.clear();
-                best = rank;
-            }
-            found.add(entry);
-        }
-        found.sort(
-                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node.id));
-        return found.stream().map(Entry::address).toList();
+        return entries(NameEncoding.key(name)).stream()
+                .filter(it -> counts(it, networks) && (withNodes || !isNode(it, name)))
+                .sorted(
+                        Comparator.comparing((Entry it) -> !isLocal(it))
+                                .thenComparing(it -> it.node.id))
+                .map(
+                        it ->
+                                new Replica(
+                                        it.address,
+                                        rank(it, isNode(it, name)),
+                                        it.node.unready.get(it.address) == Readiness.STARTING,
+                                        isLocal(it)))
+                .toList();
     }
 
     /// The containers and devices with a [NameEncoding#key], whatever their health.
@@ -188,10 +182,11 @@ final class NameTable {
         if (isNode) {
             return Rank.NODE;
         }
-        if (entry.node.unhealthy.contains(entry.address)) {
-            return Rank.UNHEALTHY;
+        Readiness state = entry.node.unready.get(entry.address);
+        if (state != null) {
+            return state.isLeaving() ? Rank.LEAVING : Rank.UNREADY;
         }
-        return map.agentAnswers(entry.node.id) ? Rank.HEALTHY : Rank.UNMONITORED;
+        return map.agentAnswers(entry.node.id) ? Rank.READY : Rank.UNMONITORED;
     }
 
     private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {

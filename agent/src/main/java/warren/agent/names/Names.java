@@ -29,8 +29,8 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.control.ClusterContainer;
 import warren.control.Finding;
+import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 
@@ -177,7 +177,7 @@ public final class Names implements AutoCloseable, Feature {
         return new ContainerList(map.get(), gossip.networks().table()).name(network);
     }
 
-    public List<ClusterContainer> containers() {
+    public List<ContainerDetail> containers() {
         return new ContainerList(map.get(), gossip.networks().table())
                 .of(local, gossip.names().all());
     }
@@ -223,7 +223,7 @@ public final class Names implements AutoCloseable, Feature {
             all.add(
                     ProblemCode.RECORD_FULL.of(
                             unnamed
-                                    + " container names of this node do not resolve on other nodes, because there are too many",
+                                    + " container names or shared containers of this node are unknown to other nodes, because there are too many",
                             "use fewer or shorter names and aliases"));
         }
         return all;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.device.Device;
@@ -22,10 +23,21 @@ import warren.net.IpAddress;
 record Scope(List<Network> networks, boolean hasIpv6) {
     /// @param names the client's own on that network
     /// @param isDocker whether Docker attached the client
-    record Network(Predicate<ContainerNetwork> matches, ContainerNames names, boolean isDocker) {
+    /// @param address the client's own on that network; null unless the client is a container
+    record Network(
+            Predicate<ContainerNetwork> matches,
+            ContainerNames names,
+            boolean isDocker,
+            @Nullable IpAddress address) {
         static Network of(OverlayNetwork overlay, Container client) {
             ContainerNetwork own = overlay.around(client.address());
-            return new Network(own::equals, client.names(), client.namespace() == null);
+            return new Network(
+                    own::equals, client.names(), client.namespace() == null, client.address());
+        }
+
+        private List<IpAddress> find(
+                NameTable table, String name, boolean withNodes, Selection selection) {
+            return selection.select(table.replicas(name, matches, withNodes), address);
         }
     }
 
@@ -35,8 +47,8 @@ record Scope(List<Network> networks, boolean hasIpv6) {
     static final Scope HOST =
             new Scope(
                     List.of(
-                            new Network(ContainerNetwork::isCommon, NO_NAMES, false),
-                            new Network(_ -> true, NO_NAMES, false)),
+                            new Network(ContainerNetwork::isCommon, NO_NAMES, false, null),
+                            new Network(_ -> true, NO_NAMES, false, null)),
                     true);
 
     /// Searches a container's networks in the order of their names.
@@ -52,7 +64,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
     static Scope of(OverlayNetwork overlay, Device device) {
         ContainerNetwork own = overlay.around(device.address());
         ContainerNames names = ContainerNames.of(device.name(), List.of(), device.network());
-        return new Scope(List.of(new Network(own::equals, names, false)), false);
+        return new Scope(List.of(new Network(own::equals, names, false, null)), false);
     }
 
     boolean includes(ContainerNetwork network) {
@@ -67,15 +79,15 @@ record Scope(List<Network> networks, boolean hasIpv6) {
     /// Resolves a link alias, a name or `NAME.NETWORK`. The first network that has it decides.
     ///
     /// @param withNodes whether a node's own name counts when no network is given
-    List<IpAddress> find(NameTable table, String name, boolean withNodes) {
+    List<IpAddress> find(NameTable table, String name, boolean withNodes, Selection selection) {
         for (Network network : networks) {
             String linked = target(network, name);
             if (!linked.equals(name)) {
-                return table.find(linked, network.matches, false);
+                return network.find(table, linked, false, selection);
             }
         }
         for (Network network : networks) {
-            List<IpAddress> found = table.find(name, network.matches, withNodes);
+            List<IpAddress> found = network.find(table, name, withNodes, selection);
             if (!found.isEmpty()) {
                 return found;
             }
@@ -84,7 +96,8 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             String suffix = "." + NamedAddress.ofTitle(network.names.network());
             if (name.endsWith(suffix)) {
                 String local = name.substring(0, name.length() - suffix.length());
-                List<IpAddress> found = table.find(target(network, local), network.matches, true);
+                List<IpAddress> found =
+                        network.find(table, target(network, local), true, selection);
                 if (!found.isEmpty()) {
                     return found;
                 }

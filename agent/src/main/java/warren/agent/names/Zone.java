@@ -51,12 +51,8 @@ final class Zone {
                     query, name.substring(0, name.length() - SEARCH_SUFFIX.length()), table, scope);
         }
         if (name.endsWith(SUFFIX)) {
-            String local = name.substring(0, name.length() - SUFFIX.length());
-            List<IpAddress> found = scope.find(table, local, true);
-            // A name above an existing one exists too (RFC 8020).
-            return found.isEmpty() && !table.hasNamesUnder(local, scope::includes)
-                    ? null
-                    : respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
+            return lookUpFull(
+                    query, name.substring(0, name.length() - SUFFIX.length()), table, scope);
         }
         IpAddress address = overlayAddress(name);
         return address == null
@@ -64,11 +60,51 @@ final class Zone {
                 : reverse(query, address, table, scope);
     }
 
+    /// @param local the name without `.warren.internal`
+    private byte @Nullable [] lookUpFull(
+            DnsQuery query, String local, NameTable table, Scope scope) {
+        List<IpAddress> found = scope.find(table, local, true, Selection.BEST);
+        if (!found.isEmpty()) {
+            return respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
+        }
+        Selector selector = Selector.of(local);
+        List<IpAddress> selected = selector == null ? List.of() : selector.find(table, scope);
+        // A name above an existing name exists too (RFC 8020).
+        boolean exists =
+                !selected.isEmpty()
+                        || table.hasNamesUnder(local, scope::includes)
+                        || (selector != null
+                                && (selector.name.isEmpty()
+                                        || table.hasNamesUnder(selector.name, scope::includes)));
+        return exists ? respond(query, selected, ipv6 == Ipv6Answers.ON && scope.hasIpv6()) : null;
+    }
+
+    /// The parts of `web.all` or `web.nearest`.
+    private record Selector(String name, Selection selection) {
+        /// Null if the name has neither suffix.
+        static @Nullable Selector of(String local) {
+            int dot = local.lastIndexOf('.');
+            String name = local.substring(0, Math.max(dot, 0));
+            return switch (local.substring(dot + 1)) {
+                case "all" -> new Selector(name, Selection.ALL);
+                case "nearest" -> new Selector(name, Selection.NEAREST);
+                default -> null;
+            };
+        }
+
+        List<IpAddress> find(NameTable table, Scope scope) {
+            return scope.find(table, name, false, selection);
+        }
+    }
+
     /// The IPv4 addresses of the containers that a name stands for, with or without a domain.
     static List<IpAddress> containers(String name, NameTable table, Scope scope) {
         String suffix = name.endsWith(SEARCH_SUFFIX) ? SEARCH_SUFFIX : SUFFIX;
         int end = name.endsWith(suffix) ? name.length() - suffix.length() : name.length();
-        return scope.find(table, name.substring(0, end), false);
+        String local = name.substring(0, end);
+        List<IpAddress> found = scope.find(table, local, false, Selection.BEST);
+        Selector selector = Selector.of(local);
+        return found.isEmpty() && selector != null ? selector.find(table, scope) : found;
     }
 
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA
@@ -81,7 +117,7 @@ final class Zone {
                 || scope.isEngineName(name)) {
             return null;
         }
-        List<IpAddress> found = scope.find(table, name, !dotted);
+        List<IpAddress> found = scope.find(table, name, !dotted, Selection.BEST);
         return found.isEmpty()
                 ? null
                 : respond(query, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());

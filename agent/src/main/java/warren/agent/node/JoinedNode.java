@@ -97,6 +97,7 @@ final class JoinedNode implements AutoCloseable {
         }
         components.reconciler.start();
         core.socket().start();
+        components.discovery.start();
         try {
             components.docker.start();
         } catch (IOException e) { // the node runs without it
@@ -135,7 +136,8 @@ final class JoinedNode implements AutoCloseable {
                 Closeable _ = events;
                 components.joins.server;
                 AgentSocket _ = core.socket();
-                components.docker) {
+                components.docker;
+                components.discovery) {
             LOG.log(Level.DEBUG, "stopping the node");
         }
     }

@@ -16,6 +16,7 @@ import warren.agent.diagnostics.DiagnosticsFeature;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteHealth;
 import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.discovery.DiscoveryFeature;
 import warren.agent.docker.DockerEngine;
 import warren.agent.docker.NamedNetworks;
 import warren.agent.feature.Feature;
@@ -55,6 +56,7 @@ final class NodeComponents {
     final Reconciler reconciler;
     final DockerEngine docker;
     final CniEngine cni;
+    final DiscoveryFeature discovery;
     final ClockWatch clock;
     final JoinFeature joins;
     final SecretRotator secretRotator;
@@ -94,7 +96,8 @@ final class NodeComponents {
         reconciler = dataPlane.reconciler;
 
         Attachments attachments = dataPlane.attachments;
-        docker = new DockerEngine(core, attachments);
+        discovery = new DiscoveryFeature(core);
+        docker = new DockerEngine(core, attachments, discovery.own());
         gossip.networks().onChange(docker::wake);
         cni = new CniEngine(files, cluster, attachments);
         devices =
@@ -138,6 +141,7 @@ final class NodeComponents {
                 cni,
                 new NamedNetworks(core, docker),
                 dataPlane.names,
+                discovery,
                 devices,
                 new AccessFeature(core.map(), core.filter(), dataPlane.grants),
                 dataPlane.fastPath,

@@ -109,6 +109,15 @@ public enum ProblemCode {
     RULE_IGNORED(Impact.OTHER),
     RULE_INCOMPLETE(Impact.OTHER),
 
+    // Service discovery
+    DISCOVERY_FAILED(Impact.OTHER),
+    DISCOVERY_INCOMPLETE(Impact.OTHER),
+    SHARE_EMPTY(Impact.ADVISORY),
+    SHARE_IGNORED(Impact.OTHER),
+    SHARE_TOO_LARGE(Impact.OTHER),
+    UNKNOWN_LABEL(Impact.ADVISORY),
+    UNKNOWN_NETWORK(Impact.OTHER),
+
     // Devices
     DEVICE_UNREACHABLE(Impact.OTHER),
     DEVICES_FAILED(Impact.OTHER),

@@ -141,6 +141,22 @@ public final class SettingParsers {
         return text;
     }
 
+    /// The names of networks, or none for `off`.
+    static List<String> networks(String value) {
+        String keyword = UserText.keyword(value);
+        if (keyword.equals("off")) {
+            return List.of();
+        }
+        List<String> names = UserText.list(value);
+        if (keyword.equals("on")
+                || names.isEmpty()
+                || !names.stream().allMatch(it -> it.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"))) {
+            throw new IllegalArgumentException(
+                    "expected network names, such as warren, front, or off");
+        }
+        return names.stream().distinct().toList();
+    }
+
     static int port(String text) {
         if (!isPort(text)) {
             throw new IllegalArgumentException("expected a number from 1 to 65535");

@@ -60,6 +60,8 @@ public final class Settings {
             declare("dns-ipv6", "auto", oneOf("auto", "on", "off"));
     public static final Setting<Optional<Path>> DOCKER_SOCKET =
             optional("docker-socket", SettingParsers::socket);
+    public static final Setting<List<String>> DISCOVERY =
+            declare("discovery", List.of(), SettingParsers::networks);
     public static final Setting<Optional<Duration>> KEY_ROTATION =
             declare(
                     "key-rotation",

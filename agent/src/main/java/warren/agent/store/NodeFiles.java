@@ -51,6 +51,7 @@ import warren.net.PublicKey;
 /// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
 /// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
+/// | `descriptions/`   | a cache of the served containers' labels    | discovery loop          |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `networks`        | the named networks                          | gossip loop             |
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
@@ -108,6 +109,7 @@ public final class NodeFiles {
     public static final String GRANTS = "grants";
     public static final String CERTIFICATE = "websocket.pem";
     public static final String ENTRY_POINTS = "entry-points";
+    public static final String DESCRIPTIONS = "descriptions";
     public static final String LEASES = "leases.json";
     private static final String INTERFACE = "interface";
     public static final String DOCKER = "docker";
@@ -397,6 +399,7 @@ public final class NodeFiles {
             directory.delete(file);
         }
         directory.deleteSubdirectory(BACKUP);
+        directory.deleteSubdirectory(DESCRIPTIONS);
     }
 
     /// The tunnel's interface that was last used with this setting; null if there was none.

@@ -35,6 +35,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.Token;
+import warren.control.api.ContainerDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 
@@ -70,7 +71,9 @@ class HttpApiTest {
                 Collections.nCopies(
                         1000,
                         new ClusterContainer("db", "n", "i", "warren", "10.100.0.2", "running"));
-        node.routes.add(Routes.CONTAINERS, _ -> containers);
+        node.routes.add(
+                Routes.CONTAINERS,
+                _ -> containers.stream().map(it -> new ContainerDetail(it, "ready")).toList());
         assertEquals(containers, client.containers());
         node.routes.add(Routes.ENABLE_DOCKER, _ -> new DockerNetwork("enabled", ""));
         node.routes.add(Routes.DISABLE_DOCKER, _ -> new DockerNetwork("disabled", ""));

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
+import warren.agent.container.Readiness;
 
 class DockerInventoryTest {
     private static final String A = DockerPlugin.key("a");
@@ -18,7 +20,8 @@ class DockerInventoryTest {
     private final List<Runnable> requests = new ArrayList<>();
     private final List<Runnable> results = new ArrayList<>();
     private final DockerInventory inventory =
-            new DockerInventory(docker, requests::add, results::add);
+            new DockerInventory(
+                    docker, requests::add, results::add, () -> 0, _ -> Availability.READY);
 
     /// A container on `warren`, with extra endpoint fields, and on a bridge.
     private void container(String id, String name, String fields) {
@@ -61,12 +64,17 @@ class DockerInventoryTest {
                                 "web",
                                 List.of("5a1e", "host"),
                                 "warren",
-                                true,
+                                Availability.of(Readiness.STARTING),
                                 Map.of("db", "db", "sql", "db", "old", "db"),
                                 local),
                         B,
                         new ContainerNames(
-                                "db", List.of("s3.test"), "warren", true, Map.of(), local)),
+                                "db",
+                                List.of("s3.test"),
+                                "warren",
+                                Availability.of(Readiness.STARTING),
+                                Map.of(),
+                                local)),
                 names());
     }
 

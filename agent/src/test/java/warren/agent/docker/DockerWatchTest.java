@@ -20,6 +20,8 @@ import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.node.PluginTest;
+import warren.agent.share.Description;
+import warren.agent.share.OwnDescriptions;
 import warren.net.IpAddress;
 
 /// The test plays the Docker loop, and decides when each background request completes.
@@ -36,7 +38,12 @@ class DockerWatchTest extends PluginTest {
     void createWatch() throws IOException {
         watch =
                 new DockerWatch(
-                        docker, attachments(), requests::add, () -> {}, () -> ++reconciled > 0);
+                        docker,
+                        attachments(),
+                        new OwnDescriptions(),
+                        requests::add,
+                        () -> {},
+                        () -> ++reconciled > 0);
     }
 
     @AfterEach
@@ -163,7 +170,9 @@ class DockerWatchTest extends PluginTest {
         String report = watch.ignoredRules(List.of(attached(null))).toString();
         assertTrue(report.matches(".*rule-ignored.*db is open.*label.*driver_opts.*"), report);
         assertEquals(List.of(), watch.ignoredRules(List.of(attached(AccessRule.parse("web")))));
-        assertEquals("{\"warren.allow\":\"\"}", docker.list().at("/0/Config/Labels").toString());
+        assertEquals(
+                Description.MAX_BYTES + 1,
+                docker.list().at("/0/Config/Labels/warren.allow").stringValue().length());
     }
 
     private static Container attached(@Nullable AccessRule rule) {

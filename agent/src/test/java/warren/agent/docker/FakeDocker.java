@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import tools.jackson.databind.JsonNode;
+import warren.agent.share.EncodedDescription;
+import warren.agent.share.ShareLabel;
 
 /// A Docker API with canned responses and an event stream that the test feeds.
 final class FakeDocker implements DockerApi {
@@ -63,6 +65,15 @@ final class FakeDocker implements DockerApi {
             throw new IOException("timed out");
         }
         return new Response(200, read(path, answer));
+    }
+
+    @Override
+    public EncodedDescription describe(String id, ShareLabel share) throws IOException {
+        return DescriptionReader.read(
+                new ByteArrayInputStream(
+                        answers.get("/containers/" + id + "/json")
+                                .getBytes(StandardCharsets.UTF_8)),
+                share);
     }
 
     /// Parses JSON that describes networks.

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import warren.agent.share.EncodedDescription;
+import warren.agent.share.ShareLabel;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
@@ -83,6 +85,11 @@ final class NamedDockerNetworksTest {
         @Override
         public Set<String> daemons() {
             return Set.of();
+        }
+
+        @Override
+        public EncodedDescription describe(String id, ShareLabel share) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -22,8 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.Ipv6Answers;
+import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.container.Readiness;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
 import warren.agent.map.NetworkMap;
@@ -99,9 +101,16 @@ class ResolverTest implements Resolver.Directory {
         return docker(address, ContainerNames.of("(docker) " + address));
     }
 
-    private static Container unhealthyWeb(String address) {
+    private static Container web(String address, Readiness readiness) {
         return docker(
-                address, new ContainerNames("web", List.of(), "warren", false, Map.of(), Set.of()));
+                address,
+                new ContainerNames(
+                        "web",
+                        List.of(),
+                        "warren",
+                        Availability.of(readiness),
+                        Map.of(),
+                        Set.of()));
     }
 
     private static NodeRecord record(String name, int seed, String... blocks) {
@@ -199,7 +208,12 @@ class ResolverTest implements Resolver.Directory {
             v2, A, forwarded
             v2.warren.internal, A, ''
             warren.internal, A, ''
-            db.short.warren.internal, A, 10.100.1.3
+            db.all.warren.internal,           AAAA, ''
+                    all.warren.internal,              A,   ''
+                    v2.nearest.warren.internal,       A,   ''
+                    blue-db.all.warren.internal,      A,   NXDOMAIN
+                    db.all,                           A,   forwarded
+                    db.short.warren.internal, A, 10.100.1.3
                     v2.short.warren.internal, A, NXDOMAIN
                     self, A, 10.100.0.1
             peer.example.com, A, forwarded
@@ -252,7 +266,7 @@ class ResolverTest implements Resolver.Directory {
                                 "app",
                                 List.of(),
                                 "warren",
-                                true,
+                                Availability.READY,
                                 Map.of("web", "api.v2"),
                                 Set.of("db"))));
         assertEquals("10.100.1.4", resolve("web", "A"));
@@ -292,13 +306,64 @@ class ResolverTest implements Resolver.Directory {
 
     @Test
     void unhealthyReplicasAndDeadNodesAreALastResort() {
-        there.set(0, unhealthyWeb("10.100.1.2"));
+        there.set(0, web("10.100.1.2", Readiness.UNHEALTHY));
         assertEquals("10.100.0.2", resolve("web", "A"));
-        here.set(1, unhealthyWeb("10.100.0.2"));
+        here.set(1, web("10.100.0.2", Readiness.UNHEALTHY));
         assertEquals(2, resolve("web", "A").split(" ", -1).length);
         peerState = MemberState.DEAD;
         assertEquals("10.100.0.2", resolve("web", "A"));
         assertEquals("10.100.1.3", resolve("db", "A"));
+    }
+
+    /// The replicas 2 and 4 are on this node, and 12 and 14 on the peer. Client 3 is not a replica.
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+                    READY STARTING UNHEALTHY READY,         3, web,         2 14
+                    PAUSED STARTING UNHEALTHY STOPPING,     3, web,         4 12
+                    PAUSED STOPPING PAUSED STOPPING,        3, web,         2 4 12 14
+                    READY STOPPING STARTING UNHEALTHY,      2, web,         2 12
+                    STARTING STOPPING READY UNHEALTHY,      2, web,         2 12 14
+                    UNHEALTHY PAUSED READY STARTING,        2, web.warren,  2 12 14
+                    STOPPING STARTING READY PAUSED,         2, web,         12
+                    READY STARTING PAUSED STOPPING,         3, web.all,     2 4 12 14
+                    READY STARTING READY READY,             3, web.nearest, 2
+                    STARTING STOPPING READY READY,          2, web.nearest, 12 14
+                    PAUSED STARTING UNHEALTHY STOPPING,     3, web.warren.nearest, 4
+                    """)
+    void selectsReplicasByTheirState(String states, int client, String name, String expected) {
+        List<Readiness> all = Stream.of(states.split(" ")).map(Readiness::valueOf).toList();
+        here.set(1, web("10.100.0.2", all.get(0)));
+        here.add(web("10.100.0.4", all.get(1)));
+        there.set(0, web("10.100.1.12", all.get(2)));
+        there.add(web("10.100.1.14", all.get(3)));
+        String found = send("10.100.0." + client, name + ".warren.internal", "A").join();
+        assertEquals(
+                Set.of(expected.split(" ")),
+                Set.of(found.replaceAll("10.100.[01].", "").split(" ")));
+    }
+
+    @Test
+    void allOmitsADeadNodeUnlessNothingElseIsLeft() {
+        here.set(1, web("10.100.0.2", Readiness.STOPPING));
+        peerState = MemberState.DEAD;
+        assertEquals("10.100.0.2", resolve("web.all.warren.internal", "A"));
+        assertEquals("10.100.1.3", resolve("db.all.warren.internal", "A"));
+    }
+
+    @Test
+    void anExistingNameWinsOverASuffix() {
+        there.add(docker("10.100.1.9", "db.all"));
+        assertEquals("10.100.1.9", resolve("db.all.warren.internal", "A"));
+    }
+
+    /// A response waits for the access rules of these containers.
+    @Test
+    void aSuffixStandsForTheSameContainers() {
+        assertEquals(
+                List.of(IpAddress.parse("10.100.1.3")),
+                Zone.containers("db.nearest.warren.internal", table(), Scope.HOST));
     }
 
     @ParameterizedTest
@@ -373,7 +438,7 @@ class ResolverTest implements Resolver.Directory {
         List<Container> stuck = List.of(unnamed(APP));
         LocalNames first =
                 LocalNames.NONE.next(TestNodes.DESCRIPTOR.network(), stuck, List.of(), null, 0);
-        assertEquals(1, first.published().size());
+        assertEquals(2, first.published().size());
         assertEquals(
                 List.of(),
                 first.next(

@@ -296,6 +296,10 @@ final class Agents implements AutoCloseable {
             restart();
         }
 
+        Path runDirectory() {
+            return config.under(directory.resolve(name + ".host")).runDirectory();
+        }
+
         Path file(String file) {
             return directory.resolve(name).resolve(file);
         }

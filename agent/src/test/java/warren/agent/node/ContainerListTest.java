@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
+import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 
 @ExtendWith(FastCurves.class)
@@ -52,6 +53,7 @@ class ContainerListTest {
 
     private static List<String> rows(Agents.Agent agent) throws IOException {
         return agent.daemon().call(Routes.CONTAINERS).stream()
+                .map(ContainerDetail::container)
                 .map(
                         it ->
                                 String.join(

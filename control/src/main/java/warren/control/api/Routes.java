@@ -11,7 +11,6 @@ import java.util.List;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
-import warren.control.ClusterContainer;
 import warren.control.CniSetup;
 import warren.control.ContainerRule;
 import warren.control.DetachRequest;
@@ -137,8 +136,10 @@ public final class Routes {
     public static final Route<Empty, Explanation> DOCTOR =
             get("/v1/doctor", object(Explanation.class), QUICK);
 
-    public static final Route<Empty, List<ClusterContainer>> CONTAINERS =
-            get("/v1/containers", array(ClusterContainer.class), QUICK);
+    public static final Route<Empty, List<ContainerDetail>> CONTAINERS =
+            get("/v1/containers", array(ContainerDetail.class), QUICK);
+    public static final Route<Empty, List<SharedContainer>> SHARED =
+            get("/v1/shared", array(SharedContainer.class), QUICK);
     public static final Route<AttachRequest, Attachment> ATTACH =
             post(
                     "/v1/attach",

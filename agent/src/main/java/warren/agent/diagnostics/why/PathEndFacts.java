@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.Readiness;
 import warren.agent.device.gateway.DeviceChecks;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HostChecks;
@@ -38,9 +39,18 @@ record PathEndFacts(
             String netns,
             boolean up,
             boolean answers,
-            @Nullable Finding cause) {
+            @Nullable Finding cause,
+            Readiness readiness) {
         String title() {
             return "container " + name + " (" + address + ")";
+        }
+
+        CheckResult readinessCheck() {
+            String text = title() + " is " + readiness.label();
+            return readiness == Readiness.READY
+                    ? CheckResult.passed("readiness", text)
+                    : CheckResult.inconclusive(
+                            "readiness", text + ", so DNS prefers ready replicas");
         }
 
         @Nullable Finding finding() {
@@ -128,6 +138,7 @@ record PathEndFacts(
         for (ContainerState each : containers) {
             if (each.answers) {
                 checks.add(CheckResult.passed("container", each.title() + " answers its own node"));
+                checks.add(each.readinessCheck());
             }
         }
         for (DeviceChecks.State each : devices) {

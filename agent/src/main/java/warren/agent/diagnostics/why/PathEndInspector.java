@@ -141,7 +141,8 @@ public record PathEndInspector(
                 container.namespacePath().toString(),
                 attached,
                 answers,
-                answers || conflict != null ? conflict : linkFault(container));
+                answers || conflict != null ? conflict : linkFault(container),
+                container.readiness());
     }
 
     private @Nullable Finding conflict(Container container) {

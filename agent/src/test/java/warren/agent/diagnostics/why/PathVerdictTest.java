@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.container.Readiness;
 import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HealthReport;
@@ -55,7 +56,8 @@ class PathVerdictTest {
                                                         "/run/netns/web",
                                                         !state.equals("down"),
                                                         state.equals("up"),
-                                                        null))
+                                                        null,
+                                                        Readiness.READY))
                                 .toList(),
                         List.of());
         return Steps.decode(Steps.encode(new PathEnd(name, clock, 1L, checks.checks())));

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.discovery;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
+import warren.agent.map.NetworkMap;
+import warren.agent.setting.Settings;
+import warren.agent.share.Description;
+import warren.agent.share.DescriptionMessage;
+import warren.agent.share.EncodedDescription;
+import warren.agent.share.OwnDescriptions;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.control.api.Routes;
+import warren.control.api.SharedContainer;
+import warren.net.IpAddress;
+
+/// Answers other nodes' requests for descriptions and, with the setting `discovery`, serves the
+/// API.
+/// Without that setting it has no thread, socket or file. Thread-safe.
+public final class DiscoveryFeature implements Feature, AutoCloseable {
+    private static final Logger LOG = System.getLogger(DiscoveryFeature.class.getName());
+
+    private final NodeCore core;
+    private final OwnDescriptions own = new OwnDescriptions();
+    private final @Nullable DiscoveryLoop loop;
+
+    public DiscoveryFeature(NodeCore core) {
+        this.core = core;
+        List<String> networks = core.config().services().get(Settings.DISCOVERY);
+        this.loop = networks.isEmpty() ? null : new DiscoveryLoop(core, networks, own);
+        core.socket().subscribe(this::receive);
+    }
+
+    public OwnDescriptions own() {
+        return own;
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.SHARED, _ -> shared());
+        if (loop != null) {
+            registry.addFindings(Check.CONTAINERS, loop::problems);
+        }
+    }
+
+    public void start() {
+        if (loop != null) {
+            loop.start();
+            return;
+        }
+        try {
+            core.files().directory().deleteSubdirectory(NodeFiles.DESCRIPTIONS);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot delete the saved descriptions reason={0}", e.toString());
+        }
+    }
+
+    private void receive(IpAddress from, byte[] datagram) {
+        DescriptionMessage message = DescriptionMessage.parse(datagram);
+        if (message == null || !isMember(from)) {
+            return;
+        }
+        if (message instanceof DescriptionMessage.Request request) {
+            Optional.ofNullable(own.answer(request))
+                    .ifPresent(piece -> core.socket().send(from, piece.encode()));
+        } else if (message instanceof DescriptionMessage.Piece piece && loop != null) {
+            loop.receive(NodeId.of(from), piece);
+        }
+    }
+
+    private boolean isMember(IpAddress address) {
+        Member member = address.isV4() ? null : core.map().get().member(NodeId.of(address));
+        return member != null && member.state().isListed() && member.address().equals(address);
+    }
+
+    private List<SharedContainer> shared() {
+        NetworkMap map = core.map().get();
+        return new Announcements()
+                .read(map, core.gossip().names().all()).stream()
+                        .flatMap(source -> source.containers().stream())
+                        .flatMap(
+                                container ->
+                                        container.ownedAddresses(map).stream()
+                                                .map(address -> describe(container.key(), address)))
+                        .toList();
+    }
+
+    private SharedContainer describe(ContainerKey key, IpAddress address) {
+        Optional<Description> known =
+                Optional.ofNullable(description(key)).map(EncodedDescription::decode);
+        return new SharedContainer(
+                key.node().toString(),
+                address.toString(),
+                key.id(),
+                known.map(it -> it.share().prefixes()).orElse(List.of()),
+                known.map(it -> List.copyOf(it.labels().keySet())).orElse(List.of()),
+                known.map(Description::variableNames).orElse(List.of()));
+    }
+
+    private @Nullable EncodedDescription description(ContainerKey key) {
+        if (key.node().equals(core.self())) {
+            return own.get(key.id());
+        }
+        return loop == null ? null : loop.description(key);
+    }
+
+    @Override
+    public void close() {
+        if (loop != null) {
+            loop.stop();
+        }
+    }
+}

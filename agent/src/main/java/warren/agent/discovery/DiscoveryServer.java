@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.discovery;
+
+import io.helidon.webserver.WebServer;
+import io.helidon.webserver.http1.Http1Config;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import warren.agent.problem.ProblemCode;
+import warren.control.Finding;
+
+/// The socket of the discovery API. Containers mount its directory, so the directory is never
+/// deleted or replaced. Any user in such a container may connect; on the host, the private parent
+/// directory admits only root. Thread-safe.
+final class DiscoveryServer implements AutoCloseable {
+    private static final int MAX_CONNECTIONS = 256;
+    private static final int MAX_REQUEST_BYTES = 8 << 10;
+
+    /// Longer than the 90 s after which Go's clients close an idle connection themselves.
+    private static final Duration IDLE = Duration.ofMinutes(2);
+
+    private final Path directory;
+    private final Path socket;
+    private final DockerRoutes routes;
+    private @Nullable WebServer server;
+
+    DiscoveryServer(Path runDirectory, DockerRoutes routes) {
+        this.directory = runDirectory.resolve("discovery");
+        this.socket = directory.resolve("docker.sock");
+        this.routes = routes;
+    }
+
+    /// Starts listening, also if the socket has been deleted.
+    ///
+    /// @return why that failed; null if the server listens
+    synchronized @Nullable Finding listen() {
+        if (server != null && Files.exists(socket)) {
+            return null;
+        }
+        close();
+        if (Files.isDirectory(
+                socket, LinkOption.NOFOLLOW_LINKS)) { // Docker creates a missing mount source
+            return ProblemCode.DISCOVERY_FAILED.of(
+                    "cannot serve discovery, because " + socket + " is a directory",
+                    "remove it, and mount " + directory + " in containers instead of the socket");
+        }
+        try {
+            open();
+            return null;
+        } catch (IOException | RuntimeException e) { // Helidon's errors are unchecked
+            close();
+            return ProblemCode.DISCOVERY_FAILED.of(
+                    "cannot serve discovery at " + socket + ": " + e,
+                    "check that " + directory + " is a writable directory; the agent retries");
+        }
+    }
+
+    private void open() throws IOException {
+        Files.createDirectories(
+                directory,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        // Bound outside the directory, where a container could swap it for a link before the chmod.
+        Path bound = directory.resolveSibling("discovery.new");
+        Files.deleteIfExists(bound);
+        server =
+                WebServer.builder()
+                        .bindAddress(UnixDomainSocketAddress.of(bound))
+                        .shutdownHook(false)
+                        .maxTcpConnections(MAX_CONNECTIONS)
+                        .idleConnectionTimeout(IDLE)
+                        .addProtocol(protocol())
+                        .routing(routing -> routing.any(routes))
+                        .build()
+                        .start();
+        Files.setPosixFilePermissions(bound, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Files.move(bound, socket, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// Older Docker clients send the socket's path as `Host`.
+    @SuppressWarnings("removal") // Helidon offers nothing in its place yet
+    private static Http1Config protocol() {
+        return Http1Config.builder()
+                .validateRequestHostHeader(false)
+                .maxPrologueLength(MAX_REQUEST_BYTES)
+                .maxHeadersSize(MAX_REQUEST_BYTES)
+                .build();
+    }
+
+    /// The socket's file stays, and refuses connections.
+    @Override
+    public synchronized void close() {
+        WebServer running = server;
+        server = null;
+        if (running != null) {
+            routes.subscribers().disconnectAll();
+            running.stop();
+        }
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.discovery;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import warren.agent.container.Readiness;
+import warren.agent.share.Description;
+import warren.agent.share.EncodedDescription;
+
+/// A container in the API. Immutable.
+///
+/// @param id Docker's ID, unless another node has a container with the same ID
+/// @param node the name of its node
+/// @param addresses not empty
+record ListedContainer(
+        String id,
+        String node,
+        EncodedDescription description,
+        Readiness readiness,
+        List<ServedNetworks.Address> addresses) {
+    static final String NO_CHECK = "none";
+
+    /// The word that Docker uses.
+    String health() {
+        if (readiness != Readiness.READY) {
+            return readiness.label();
+        }
+        return description.checked() ? "healthy" : NO_CHECK;
+    }
+
+    /// The container's shared labels, with those that this node adds.
+    SortedMap<String, String> labels(Description decoded) {
+        SortedMap<String, String> labels = new TreeMap<>(decoded.labels());
+        // By default, Traefik would publish a container that is shared only for Prometheus.
+        if (labels.keySet().stream().noneMatch(it -> it.startsWith("traefik."))) {
+            labels.put("traefik.enable", "false");
+        }
+        labels.put("warren.node", node); // replaces a label that the container has set
+        return labels;
+    }
+}

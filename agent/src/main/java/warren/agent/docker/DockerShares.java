@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import warren.agent.container.Readiness;
+import warren.agent.container.Share;
+import warren.agent.share.EncodedDescription;
+import warren.control.Finding;
+
+/// The shared containers in a snapshot of this host's containers. Immutable, so that `status` can
+/// read the problems on another thread.
+final class DockerShares {
+    static final DockerShares NONE =
+            new DockerShares(Map.of(), Set.of(), Set.of(), (_, _) -> Readiness.READY);
+
+    private static final String SIDECAR = "container:";
+
+    private record Labelled(DockerContainer container, boolean attached) {}
+
+    private final Map<String, List<Share>> byEndpoint = new HashMap<>();
+    private final List<EncodedDescription> descriptions = new ArrayList<>();
+    private final List<Labelled> labelled = new ArrayList<>();
+
+    /// @param containers by ID
+    /// @param unknown the IDs of the containers that have yet to be inspected
+    /// @param warrenKeys the keys of the endpoints that are on Warren networks
+    DockerShares(
+            Map<String, DockerContainer> containers,
+            Set<String> unknown,
+            Set<String> warrenKeys,
+            BiFunction<String, DockerContainer, Readiness> readiness) {
+        containers.forEach(
+                (id, container) -> {
+                    String mode = container.networkMode();
+                    String ownerId =
+                            mode.startsWith(SIDECAR) ? mode.substring(SIDECAR.length()) : id;
+                    DockerContainer owner = containers.get(ownerId);
+                    if (container.state().running() && !unknown.contains(ownerId)) {
+                        List<String> keys =
+                                owner == null
+                                        ? List.of()
+                                        : owner.endpoints().stream()
+                                                .map(DockerContainer.Endpoint::key)
+                                                .filter(warrenKeys::contains)
+                                                .toList();
+                        add(container, keys, readiness.apply(id, container));
+                    }
+                });
+    }
+
+    private void add(DockerContainer container, List<String> keys, Readiness readiness) {
+        if (readiness
+                != Readiness.STOPPING) { // it loses its networks before Docker reports its exit
+            labelled.add(new Labelled(container, !keys.isEmpty()));
+        }
+        EncodedDescription description = container.labels().description();
+        if (description != null && !keys.isEmpty()) {
+            descriptions.add(description);
+            Share share = new Share(description.shortId(), description.hash(), readiness);
+            keys.forEach(key -> byEndpoint.computeIfAbsent(key, _ -> new ArrayList<>()).add(share));
+        }
+    }
+
+    /// The containers that are shared at an endpoint's address.
+    List<Share> at(String key) {
+        return byEndpoint.getOrDefault(key, List.of());
+    }
+
+    List<EncodedDescription> descriptions() {
+        return descriptions;
+    }
+
+    List<Finding> problems() {
+        return labelled.stream()
+                .flatMap(
+                        it ->
+                                it
+                                        .container
+                                        .labels()
+                                        .problems(it.container.name(), it.attached)
+                                        .stream())
+                .sorted(Comparator.comparing(Finding::cause))
+                .toList();
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import tools.jackson.databind.JsonNode;
+import warren.agent.container.Readiness;
+
+/// The part of a container's state that events change. Immutable.
+///
+/// @param health `starting`, `healthy`, `unhealthy`, or `none` without a health check
+record DockerState(boolean running, boolean paused, String health) {
+    static DockerState parse(JsonNode state) {
+        return new DockerState(
+                state.path("Running").booleanValue(false),
+                state.path("Paused").booleanValue(false),
+                state.at("/Health/Status").stringValue("none"));
+    }
+
+    DockerState after(String action) {
+        return switch (action) {
+            case "health_status: healthy" -> new DockerState(running, paused, "healthy");
+            case "health_status: unhealthy" -> new DockerState(running, paused, "unhealthy");
+            case "pause" -> new DockerState(running, true, health);
+            // Docker marks a paused container as unhealthy until its next check, without an event.
+            case "unpause" ->
+                    new DockerState(running, false, health.equals("none") ? health : "unhealthy");
+            case "die" -> new DockerState(false, paused, health);
+            default -> this;
+        };
+    }
+
+    boolean isHealthy() {
+        return !health.equals("unhealthy");
+    }
+
+    /// Docker's state does not show that a container is stopping.
+    Readiness readiness() {
+        if (paused) {
+            return Readiness.PAUSED;
+        }
+        if (health.equals("starting")) {
+            return Readiness.STARTING;
+        }
+        return isHealthy() ? Readiness.READY : Readiness.UNHEALTHY;
+    }
+}

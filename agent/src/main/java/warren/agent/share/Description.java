@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.share;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+
+/// Everything about a shared container that leaves its node. Immutable.
+///
+/// ```
+/// ID (32) | flags (1) | name | image | warren.share | ports | labels | variables
+/// port:  number (2) | protocol (1)
+/// label: name | value
+/// ```
+///
+/// A varint precedes each list and each UTF-8 string. Readers ignore trailing bytes and unknown
+/// flags, so a later release can add fields.
+///
+/// @param id 64 hexadecimal digits
+/// @param checked whether the container has a health check
+/// @param variables each as `NAME=VALUE`, sorted
+public record Description(
+        String id,
+        boolean checked,
+        String name,
+        String image,
+        ShareLabel share,
+        List<Port> ports,
+        SortedMap<String, String> labels,
+        List<String> variables) {
+    /// A larger description is not shared. Truncating it could drop the label that requires a
+    /// login.
+    public static final int MAX_BYTES = 16 << 10;
+
+    private static final int ID_BYTES = 32;
+    private static final int CHECKED = 1;
+    private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
+
+    /// An exposed port.
+    public record Port(int number, String protocol) {
+        @Override
+        public String toString() {
+            return number + "/" + protocol;
+        }
+    }
+
+    public List<String> variableNames() {
+        return variables.stream().map(it -> it.split("=", 2)[0]).toList();
+    }
+
+    public byte[] encode() {
+        WireWriter out =
+                new WireWriter().put(HexFormat.of().parseHex(id)).u8(checked ? CHECKED : 0);
+        Stream.of(name, image, share.text()).forEach(it -> write(out, it));
+        out.varint(ports.size());
+        ports.forEach(it -> out.u16(it.number).u8(PROTOCOLS.indexOf(it.protocol)));
+        return out.put(encodeSettings()).toBytes();
+    }
+
+    /// The labels and variables, which the replicas of one service have in common.
+    byte[] encodeSettings() {
+        WireWriter out = new WireWriter().varint(labels.size());
+        labels.forEach(
+                (label, value) -> {
+                    write(out, label);
+                    write(out, value);
+                });
+        out.varint(variables.size());
+        variables.forEach(it -> write(out, it));
+        return out.toBytes();
+    }
+
+    private static void write(WireWriter out, String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        out.varint(bytes.length).put(bytes);
+    }
+
+    /// Null if the bytes are malformed.
+    static @Nullable Description parse(byte[] bytes) {
+        WireReader in = new WireReader(bytes);
+        String id = HexFormat.of().formatHex(in.take(ID_BYTES));
+        boolean checked = (in.u8() & CHECKED) != 0;
+        String name = text(in);
+        String image = text(in);
+        ShareLabel share = new ShareLabel(text(in));
+        List<Port> ports = new ArrayList<>();
+        for (int left = length(in); left > 0; left--) {
+            int number = in.u16();
+            int protocol = in.u8();
+            if (protocol < PROTOCOLS.size()) {
+                ports.add(new Port(number, PROTOCOLS.get(protocol)));
+            }
+        }
+        SortedMap<String, String> labels = new TreeMap<>();
+        for (int left = length(in); left > 0; left--) {
+            labels.put(text(in), text(in));
+        }
+        List<String> variables = new ArrayList<>();
+        for (int left = length(in); left > 0; left--) {
+            variables.add(text(in));
+        }
+        return in.failed()
+                ? null
+                : new Description(id, checked, name, image, share, ports, labels, variables);
+    }
+
+    private static String text(WireReader in) {
+        return new String(in.take(length(in)), UTF_8);
+    }
+
+    private static int length(WireReader in) {
+        long length = in.varint();
+        if (length < 0 || length > in.remaining()) {
+            in.fail();
+            return 0;
+        }
+        return (int) length;
+    }
+
+    /// Omits the labels and variables, which may hold passwords.
+    @Override
+    public String toString() {
+        return "description of " + name;
+    }
+}

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.container.Availability;
+import warren.agent.container.Readiness;
+import warren.agent.container.Share;
+import warren.agent.problem.ProblemCode;
+import warren.agent.share.Description;
+import warren.agent.share.EncodedDescription;
+import warren.control.Finding;
+
+/// From Docker's responses and events to readiness, descriptions and problems.
+class SharedInventoryTest {
+    private static final String APP = "a".repeat(64);
+    private static final String SIDECAR = "b".repeat(64);
+    private static final String KEY = DockerPlugin.key("e");
+    private static final String SHARED = "'Labels':{'warren.share':'warren'}";
+
+    private final FakeDocker docker = new FakeDocker();
+    private final List<Runnable> requests = new ArrayList<>();
+    private long seconds;
+    private Availability published = Availability.READY;
+    private final DockerInventory inventory =
+            new DockerInventory(
+                    docker,
+                    requests::add,
+                    Runnable::run,
+                    () -> TimeUnit.SECONDS.toNanos(seconds),
+                    _ -> published);
+
+    private void define(String id, String state, String config) {
+        String network =
+                id.equals(APP)
+                        ? "'NetworkSettings':{'Networks':{'warren':{'EndpointID':'e'}}}"
+                        : "'HostConfig':{'NetworkMode':'container:" + APP + "'}";
+        docker.answers.put(
+                "/containers/" + id + "/json",
+                "{'Id':'%s','Name':'/app','State':{'Running':true%s},'Config':{%s},%s}"
+                        .formatted(id, state, config, network)
+                        .replace('\'', '"'));
+    }
+
+    private void start(String id, String state, String config) {
+        define(id, state, config);
+        inventory.apply(new DockerEvent("start", id, ""));
+        requests.removeFirst().run();
+    }
+
+    private Availability availability() {
+        return inventory.names(Set.of(KEY)).get(KEY).availability();
+    }
+
+    private Readiness after(String action, String signal) {
+        inventory.apply(new DockerEvent(action, APP, "", signal));
+        assertEquals(
+                List.of(), requests, "a request during Docker's shutdown would start it again");
+        return availability().readiness();
+    }
+
+    private List<String> sharedIds() {
+        return availability().shares().stream().map(it -> it.id().substring(0, 1)).toList();
+    }
+
+    private DockerShares shares() {
+        return inventory.shares(Set.of(KEY));
+    }
+
+    @Test
+    void followsHealthAndPauses() {
+        start(APP, ",'Health':{'Status':'starting'}", "");
+        assertEquals(Readiness.STARTING, availability().readiness());
+        assertEquals(Readiness.READY, after("health_status: healthy", ""));
+        assertEquals(Readiness.PAUSED, after("pause", ""));
+        assertEquals(Readiness.UNHEALTHY, after("unpause", ""));
+        assertEquals(Readiness.STOPPING, after("kill", "15"));
+        assertFalse(availability().healthy(), "what older nodes see");
+        start(APP, ",'Paused':true", "");
+        assertEquals(Readiness.PAUSED, availability().readiness());
+        assertEquals(Readiness.READY, after("unpause", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 15, 1",
+        "SIGQUIT, 3, 15",
+        "winch, 28, 15",
+        "2, 2, 1",
+        "SIGRTMIN+3, 37, 34",
+        "RTMAX-1, 63, 64",
+        "SIGINT, 9, 15"
+    })
+    void onlyTheStopSignalAndSigkillStopAContainer(String configured, String stop, String other) {
+        start(APP, "", "'StopSignal':'" + configured + "'");
+        assertEquals(Readiness.READY, after("kill", other));
+        assertEquals(Readiness.STOPPING, after("kill", stop));
+        assertEquals(Readiness.STOPPING, after("kill", other));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"null, 60", "5, 60", "300, 300"})
+    void aContainerThatIgnoresItsSignalReturns(String timeout, int expected) {
+        start(APP, "", "'StopTimeout':" + timeout);
+        after("kill", "15");
+        seconds = expected - 1;
+        assertEquals(Readiness.STOPPING, availability().readiness());
+        assertEquals(1_000_000_000, inventory.nanosUntilChange());
+        seconds++;
+        assertEquals(Readiness.READY, availability().readiness());
+    }
+
+    @Test
+    void aNewAgentKeepsWhatOnlyItsPredecessorKnew() {
+        published =
+                new Availability(
+                        true,
+                        Readiness.STOPPING,
+                        List.of(
+                                new Share("b".repeat(12), 1, Readiness.READY),
+                                new Share("c".repeat(12), 1, Readiness.READY)));
+        define(APP, "", SHARED);
+        define(SIDECAR, "", SHARED);
+        inventory.resync(new TreeSet<>(Set.of(APP, SIDECAR)));
+        requests.removeFirst().run();
+        assertEquals(Readiness.STOPPING, availability().readiness());
+        assertEquals(List.of("a", "b"), sharedIds());
+        requests.removeFirst().run();
+        assertEquals(List.of("a", "b"), sharedIds());
+        inventory.apply(new DockerEvent("die", SIDECAR, ""));
+        assertEquals(List.of("a"), sharedIds());
+    }
+
+    @Test
+    void describesOnlyWhatTheLabelSelects() {
+        start(
+                APP,
+                ",'Health':{'Status':'healthy','Log':[{'Output':'secret'}]}",
+                """
+                'Image':'shop:1','Cmd':['secret'],'Env':['VIRTUAL_A=1','PASSWORD=secret','VIRTUAL_A=ü=2'],
+                'ExposedPorts':{'53/udp':{},'80':{},'90-91/tcp':{},'x':{}},
+                'Labels':{'traefik.a/b~':'\\n','Traefik.x':'secret','big':'%s','warren.share':'traefik, VIRTUAL_',
+                'com.docker.compose.project':'shop','com.docker.compose.project.working_dir':'secret'}"""
+                        .formatted("secret".repeat(100_000)));
+        EncodedDescription encoded = shares().descriptions().getFirst();
+        Description description = encoded.decode();
+        assertEquals(
+                Map.of("traefik.a/b~", "\n", "com.docker.compose.project", "shop"),
+                description.labels());
+        assertEquals(List.of("VIRTUAL_A=ü=2"), description.variables());
+        assertEquals(
+                "[app, shop:1, true, [53/udp, 80/tcp, 90/tcp, 91/tcp]]",
+                List.of(
+                                description.name(),
+                                description.image(),
+                                description.checked(),
+                                description.ports())
+                        .toString());
+        assertFalse(new String(encoded.toBytes(), UTF_8).contains("secret"));
+        assertEquals(List.of(), shares().problems());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x, 16300, 1", "x, 16384, 0", "x, 5000000, 0", "ü, 9000, 0"})
+    void aDescriptionIsWholeOrOmitted(String character, int length, int shared) {
+        start(APP, "", "'Labels':{'warren.share':'a','a':'" + character.repeat(length) + "'}");
+        assertEquals(shared, sharedIds().size());
+        assertEquals(shared == 0, ProblemCode.SHARE_TOO_LARGE.isIn(shares().problems()));
+        shares().descriptions()
+                .forEach(it -> assertEquals(length, it.decode().labels().get("a").length()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "warren.shared, traefik, unknown-label, 0",
+        "Warren_share, traefik, unknown-label, 0",
+        "warren.\\u001b[2J, x, unknown-label, 0",
+        "warrenton, x, '', 0",
+        "warren.share, true, share-empty, 1",
+        "warren.share, traefik.*\\u001b, share-empty, 1",
+        "warren.share, false, '', 0",
+        "warren.share, ' , ', '', 0"
+    })
+    void namesAMistakeInALabel(String label, String value, String code, int shared) {
+        start(
+                APP,
+                "",
+                "'Env':['A=secret'],'Labels':{'traefik.enable':'true','%s':'%s'}"
+                        .formatted(label, value));
+        assertEquals(
+                code,
+                shares().problems().stream().map(Finding::code).collect(Collectors.joining()));
+        assertFalse(shares().problems().toString().contains("\u001b"));
+        assertEquals(shared, sharedIds().size());
+    }
+
+    @Test
+    void aContainerOnABridgeIsNotShared() {
+        start(APP, "", SHARED);
+        DockerShares shares = inventory.shares(Set.of());
+        assertEquals(List.of(), shares.descriptions());
+        assertTrue(ProblemCode.SHARE_IGNORED.isIn(shares.problems()));
+    }
+}

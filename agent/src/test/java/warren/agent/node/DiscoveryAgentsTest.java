@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import warren.agent.container.Availability;
+import warren.agent.container.ContainerNames;
+import warren.agent.container.Readiness;
+import warren.agent.container.Share;
+import warren.agent.names.ShareMarker;
+import warren.agent.problem.ProblemCode;
+import warren.agent.share.Descriptions;
+import warren.agent.share.EncodedDescription;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.NamedAddress;
+import warren.control.Explanation;
+import warren.control.NetworkRequest;
+import warren.control.WhyRequest;
+import warren.control.api.ContainerDetail;
+import warren.control.api.Routes;
+import warren.control.http.UnixHttp;
+
+/// Whole agents in memory, of which `proxy` serves discovery. The test plays Docker.
+@ExtendWith(FastCurves.class)
+class DiscoveryAgentsTest {
+    private static final Map<String, String> WEB = Map.of("traefik.rule", "x".repeat(12_000));
+
+    @AutoClose private Agents agents;
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    private Agents.Agent proxy;
+    private Agents.Agent b;
+    private Agents.Agent c;
+
+    @BeforeEach
+    void threeNodes() throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        proxy = agents.init("a");
+        proxy.configure("discovery = warren");
+        pass(1);
+        b = agents.join("b", proxy);
+        c = agents.join("c", proxy);
+        pass(10);
+        for (Agents.Agent each : agents.all()) {
+            each.attach();
+        }
+        pass(10);
+    }
+
+    private void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+
+    private void share(Agents.Agent node, EncodedDescription description, Readiness readiness)
+            throws IOException {
+        node.daemon().running().components().discovery.own().set(List.of(description));
+        announce(node, description, readiness);
+    }
+
+    private void announce(Agents.Agent node, EncodedDescription description, Readiness readiness)
+            throws IOException {
+        var availability =
+                new Availability(
+                        readiness != Readiness.UNHEALTHY,
+                        readiness,
+                        List.of(new Share(description.shortId(), description.hash(), readiness)));
+        node.daemon()
+                .running()
+                .components()
+                .dataPlane
+                .attachments
+                .setNames(
+                        Map.of(
+                                node.name(),
+                                new ContainerNames(
+                                        "web",
+                                        List.of(),
+                                        "warren",
+                                        availability,
+                                        Map.of(),
+                                        Set.of())));
+        pass(2);
+    }
+
+    /// The sorted names in the API; null while it refuses connections.
+    private String listed() throws IOException {
+        try (UnixHttp http =
+                new UnixHttp(
+                        proxy.runDirectory().resolve("discovery/docker.sock"),
+                        Duration.ofMinutes(1))) {
+            return JsonMapper.shared()
+                    .readTree(http.send("GET", "/containers/json", new byte[0]).body())
+                    .valueStream()
+                    .map(it -> it.at("/Names/0").stringValue().substring(1))
+                    .sorted()
+                    .collect(Collectors.joining(" "));
+        } catch (ConnectException _) {
+            return null;
+        }
+    }
+
+    private void assertNeverListsOtherThan(String expected) throws IOException {
+        for (int step = 0; step < 60; step++) {
+            assertEquals(expected, Objects.requireNonNullElse(listed(), expected), "step " + step);
+            agents.pass(Duration.ofMillis(10L * step));
+        }
+        assertEquals(expected, listed());
+    }
+
+    private boolean reports(ProblemCode code) {
+        return code.isIn(proxy.daemon().status().findings());
+    }
+
+    @Test
+    void eachStateReachesTheOtherNodes() throws IOException {
+        for (Readiness state : Readiness.values()) {
+            share(b, Descriptions.of(1, "one", WEB), state);
+            assertEquals(state.isLeaving() ? "" : "one", listed());
+            for (Agents.Agent node : List.of(b, c)) {
+                ContainerDetail row = node.daemon().call(Routes.CONTAINERS).getLast();
+                assertEquals(state.label(), row.readiness());
+                assertEquals(
+                        state == Readiness.UNHEALTHY ? "unhealthy" : "running",
+                        row.container().state());
+                Explanation why = node.daemon().call(Routes.WHY, new WhyRequest(null, "web"));
+                assertTrue(
+                        why.good() && why.steps().toString().contains(") is " + state.label()),
+                        why.toString());
+            }
+        }
+        assertEquals(
+                List.of("traefik.rule"), proxy.daemon().call(Routes.SHARED).getFirst().labels());
+        assertEquals(List.of(), c.daemon().call(Routes.SHARED).getFirst().labels());
+        assertFalse(
+                Files.exists(c.runDirectory().resolve("discovery"))
+                        || Files.exists(c.file(NodeFiles.DESCRIPTIONS)));
+    }
+
+    @Test
+    void aDeadNodesContainerLeavesOnlyForAReadyReplica() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        share(c, Descriptions.of(2, "other", Map.of()), Readiness.READY);
+        b.powerOff();
+        pass(20);
+        assertEquals("one other", listed());
+        share(c, Descriptions.of(3, "two", WEB), Readiness.STARTING);
+        assertEquals("one two", listed());
+        share(c, Descriptions.of(3, "two", WEB), Readiness.READY);
+        assertEquals("two", listed());
+        proxy.restart();
+        assertNeverListsOtherThan("two");
+    }
+
+    /// Traefik needs another 2 s to apply the change.
+    @Test
+    void aReplicaLeavesSoonAfterAPowerCut() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        share(c, Descriptions.of(2, "two", WEB), Readiness.READY);
+        b.powerOff();
+        pass(15);
+        assertEquals("two", listed());
+    }
+
+    @Test
+    void noRestartShortensTheList() throws IOException {
+        share(proxy, Descriptions.of(1, "local", Map.of()), Readiness.READY);
+        share(b, Descriptions.of(2, "remote", WEB), Readiness.READY);
+        b.restart();
+        assertNeverListsOtherThan("local remote");
+        b.kill();
+        pass(120);
+        proxy.restart();
+        assertNeverListsOtherThan("local remote");
+    }
+
+    @Test
+    void damagedCachesAreFetchedAgainBeforeTheSocketOpens() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        proxy.kill();
+        Path file = savedFile(b);
+        Files.writeString(
+                file, Files.readString(file, ISO_8859_1).replace("one", "bad"), ISO_8859_1);
+        Files.delete(proxy.file("names"));
+        proxy.restart();
+        assertNeverListsOtherThan("one");
+    }
+
+    private Path savedFile(Agents.Agent node) {
+        return proxy.file(NodeFiles.DESCRIPTIONS).resolve(node.daemon().status().node().id());
+    }
+
+    @Test
+    void aRenamedContainerStaysListedWhileItsDescriptionIsMissing() throws IOException {
+        share(b, Descriptions.of(1, "old", WEB), Readiness.READY);
+        announce(b, Descriptions.of(1, "new", WEB), Readiness.READY);
+        assertNeverListsOtherThan("old");
+        assertTrue(reports(ProblemCode.DISCOVERY_INCOMPLETE));
+        share(b, Descriptions.of(1, "new", WEB), Readiness.READY);
+        pass(2);
+        assertEquals("new", listed());
+        assertFalse(reports(ProblemCode.DISCOVERY_INCOMPLETE));
+    }
+
+    @Test
+    void clonedHostsKeepBothContainers() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        share(c, Descriptions.of(1, "one", WEB), Readiness.READY);
+        assertEquals("one one", listed());
+    }
+
+    @Test
+    void aNodeCannotOfferAnotherNodesAddress() throws IOException {
+        EncodedDescription description = Descriptions.of(1, "one", WEB);
+        share(b, description, Readiness.READY);
+        NodeComponents hostile = b.daemon().running().components();
+        hostile.reconciler.stop();
+        hostile.gossip
+                .names()
+                .publish(
+                        List.of(
+                                new NamedAddress(
+                                        ShareMarker.encode(
+                                                new Share(
+                                                        description.shortId(),
+                                                        description.hash(),
+                                                        Readiness.READY)),
+                                        c.container())));
+        pass(2);
+        assertEquals("", listed());
+    }
+
+    @Test
+    void labelsStayOnDiskOnlyWhileTheyAreServed() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        assertTrue(Files.exists(savedFile(b)));
+        proxy.configure("discovery = Front");
+        pass(70);
+        assertEquals("", listed());
+        assertFalse(Files.exists(savedFile(b)));
+        assertTrue(reports(ProblemCode.UNKNOWN_NETWORK));
+        proxy.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("Front", null, false));
+        pass(2);
+        assertFalse(reports(ProblemCode.UNKNOWN_NETWORK));
+        proxy.configure("discovery = off");
+        assertNull(listed());
+        assertFalse(Files.exists(proxy.file(NodeFiles.DESCRIPTIONS)));
+    }
+}

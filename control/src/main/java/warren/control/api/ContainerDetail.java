@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control.api;
+
+import org.jspecify.annotations.Nullable;
+import warren.control.ClusterContainer;
+import warren.control.Message;
+import warren.control.json.Inline;
+
+/// A container, with the state by which DNS ranks it.
+///
+/// @param readiness `ready`, `starting`, `unhealthy`, `paused`, `stopping`, or `unknown` if its
+///     node is dead. Null from an older agent
+public record ContainerDetail(@Inline ClusterContainer container, @Nullable String readiness)
+        implements Message {
+    /// The most specific word for the container's state.
+    public String stateText() {
+        return readiness == null || readiness.equals("ready") ? container.state() : readiness;
+    }
+}
