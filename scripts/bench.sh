@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|member|monitoring|cni|attach [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|member|monitoring|cni|attach|discovery [COUNT]: the benchmarks that are system tests. They print their tables as they go.
 bench_nodes() {
     local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
     if [[ $1 == nodes ]]; then
@@ -18,6 +18,8 @@ bench_nodes() {
         test=(-Dtest=CniBenchmark)
     elif [[ $1 == attach ]]; then
         test=(-Dtest=AttachBenchmark)
+    elif [[ $1 == discovery ]]; then
+        test=(-Dtest=DiscoveryBenchmark)
     fi
     maven verify -pl systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
@@ -31,13 +33,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile) ;;
-        nodes | member | monitoring | cni | attach)
+        nodes | member | monitoring | cni | attach | discovery)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring, cni or attach)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring, cni, attach or discovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -64,7 +64,7 @@ soak_docker() { run_profile "Docker 20.10" oldest-docker -Dtest.excludedGroups=;
 # Installs, upgrades and removes the package under systemd, in a guest.
 soak_upgrades() {
     package_command deb || return
-    printf '%s\n' fresh copied packaged devices websocket | concurrently "$(nproc)" run_lifecycle
+    printf '%s\n' fresh copied packaged devices websocket discovery | concurrently "$(nproc)" run_lifecycle
 }
 
 # run_lifecycle SCENARIO

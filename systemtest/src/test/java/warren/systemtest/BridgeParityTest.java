@@ -101,8 +101,14 @@ final class BridgeParityTest {
         return selected(new DockerDnsChecks(cluster, warren).all());
     }
 
-    @TestFactory
+    @Test
     @Order(5)
+    void dockerListsAnotherHostsContainerThroughDiscovery() {
+        new DiscoveryChecks(cluster).dockerListsAnotherHostsContainer();
+    }
+
+    @TestFactory
+    @Order(6)
     @Tag("long")
     Stream<DynamicTest> warrenBehavesLikeABridgeUnderLoadAndWithOtherSettings() {
         return selected(ParityScenarios.extended().map(BridgeParityTest::comparison));

@@ -51,23 +51,19 @@ final class IdleMember {
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
         Random random = new Random(1);
         for (int i = 2; i <= MEMBERS; i++) {
-            byte[] key = new byte[32];
-            random.nextBytes(key);
-            HostPort at = HostPort.parse("10.200." + i / 250 + "." + (i % 250 + 1), 51820);
-            NodeContent content =
-                    new NodeContent(
-                            1,
-                            i,
-                            "n" + i,
-                            new PublicKey(key),
-                            List.of(at),
-                            51821,
-                            List.of(),
-                            List.of(1));
             NodeRecord record =
-                    NodeRecord.sign(content, Identity.generate(random), saved.cluster().id());
+                    NodeRecord.sign(
+                            content(i, random), Identity.generate(random), saved.cluster().id());
             nodes.add(new KnownNode(record, MemberState.ALIVE, 1));
         }
         Files.write(file, StateFiles.records(saved.cluster(), nodes));
+    }
+
+    static NodeContent content(int i, Random random) {
+        byte[] key = new byte[32];
+        random.nextBytes(key);
+        HostPort at = HostPort.parse("10.200." + i / 250 + "." + (i % 250 + 1), 51820);
+        return new NodeContent(
+                1, i, "n" + i, new PublicKey(key), List.of(at), 51821, List.of(), List.of(1));
     }
 }

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
+import static warren.systemtest.Samples.residentMebibytes;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
-import warren.lab.ProcessCost;
 import warren.lab.WarrenNode;
 
 /// `./dev bench monitoring`: the cost of metrics and `warren web`. Three agents run side by side,
@@ -24,7 +21,7 @@ final class MonitoringBenchmark {
     private static final int SCRAPE_INTERVAL_SECONDS = 5;
     private static final int PAGE_LOADS = 3;
 
-    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
+    private final Samples samples = new Samples();
 
     @Test
     void costs() throws IOException, InterruptedException {
@@ -52,7 +49,7 @@ final class MonitoringBenchmark {
             }
             loadPage(on);
         } finally {
-            samples.forEach(MonitoringBenchmark::print);
+            samples.print();
         }
     }
 
@@ -73,44 +70,25 @@ final class MonitoringBenchmark {
                                 "LC_ALL=C curl -fsS --noproxy '*' --compressed -o /run/metrics -w '%{time_total}' "
                                         + LISTENER
                                         + "/metrics");
-        add(row + ", ms", Double.parseDouble(seconds) * 1000);
+        samples.add(row + ", ms", Double.parseDouble(seconds) * 1000);
         List<String> lines = Files.readAllLines(node.machine().file("/run/metrics"));
-        add(row + ", series", lines.stream().filter(line -> !line.startsWith("#")).count());
+        samples.add(row + ", series", lines.stream().filter(line -> !line.startsWith("#")).count());
     }
 
     private void sampleMemory(WarrenNode off, WarrenNode on, WarrenNode summary) {
         double without = residentMebibytes(off);
-        add("RSS, metrics off, MiB", without);
-        add("RSS growth, MiB", residentMebibytes(on) - without);
-        add("RSS growth, per-peer off, MiB", residentMebibytes(summary) - without);
-    }
-
-    private static double residentMebibytes(WarrenNode node) {
-        return ProcessCost.number(node.agent().pid(), "status", "VmRSS") / 1024.0;
+        samples.add("RSS, metrics off, MiB", without);
+        samples.add("RSS growth, MiB", residentMebibytes(on) - without);
+        samples.add("RSS growth, per-peer off, MiB", residentMebibytes(summary) - without);
     }
 
     private void loadPage(WarrenNode node) {
         try (WebPage page = new WebPage(node)) {
             for (int load = 0; load < PAGE_LOADS; load++) {
                 String[] millis = page.run("first-paint").strip().split(" ", -1);
-                add("First paint, ms", Double.parseDouble(millis[0]));
-                add("Matrix drawn, ms", Double.parseDouble(millis[1]));
+                samples.add("First paint, ms", Double.parseDouble(millis[0]));
+                samples.add("Matrix drawn, ms", Double.parseDouble(millis[1]));
             }
         }
-    }
-
-    private void add(String row, double value) {
-        samples.computeIfAbsent(row, _ -> new ArrayList<>()).add(value);
-    }
-
-    private static void print(String row, List<Double> values) {
-        List<Double> sorted = values.stream().sorted().toList();
-        System.out.printf(
-                Locale.ROOT,
-                "%-36s median %7.1f (%.1f to %.1f)%n",
-                row,
-                sorted.get(sorted.size() / 2),
-                sorted.getFirst(),
-                sorted.getLast());
     }
 }
