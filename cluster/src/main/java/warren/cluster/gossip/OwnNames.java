@@ -6,13 +6,16 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
 
 /// The pages of this node's own names. A name stays on its page, so that a change touches few
 /// pages. Confined to the gossip loop.
@@ -57,9 +60,21 @@ final class OwnNames {
         arranged = true;
         Set<NamedAddress> unplaced = new LinkedHashSet<>(wanted);
         Deque<NamedAddress> queue = new ArrayDeque<>(unplaced);
+        Map<IpAddress, List<NamedAddress>> vacated = new HashMap<>();
         for (List<NamedAddress> page : pages) {
+            page.stream()
+                    .filter(it -> !unplaced.contains(it))
+                    .forEach(it -> vacated.put(it.address(), page));
             page.removeIf(name -> !unplaced.remove(name));
         }
+        // Pages travel separately. A name that replaces another name of its address, such as a
+        // marker of the container's state, takes the same page, so that peers always have one of
+        // the two.
+        unplaced.removeIf(
+                name -> {
+                    List<NamedAddress> page = vacated.get(name.address());
+                    return page != null && addIfFits(page, name);
+                });
         while (!queue.isEmpty()) {
             NamedAddress name = queue.removeFirst();
             if (unplaced.contains(name)) {
@@ -91,13 +106,20 @@ final class OwnNames {
         pages.set(page.number(), new ArrayList<>(page.names()));
     }
 
+    private static boolean addIfFits(List<NamedAddress> page, NamedAddress name) {
+        page.add(name);
+        if (NamePage.fit(page)) {
+            return true;
+        }
+        page.removeLast();
+        return false;
+    }
+
     private boolean place(NamedAddress name) {
         for (List<NamedAddress> page : pages) {
-            page.add(name);
-            if (NamePage.fit(page)) {
+            if (addIfFits(page, name)) {
                 return true;
             }
-            page.removeLast();
         }
         if (pages.size() == NamePage.MAX_PAGES) {
             return false;
