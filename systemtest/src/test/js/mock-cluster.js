@@ -22,7 +22,8 @@ const api = {
   peers: () => peers,
   status: () => ({ node, findings: [] }),
   devices: () => [],
-  containers: () => [{ name: `redis${MARKUP}`, node: 'n500', nodeId: '500', network: MARKUP, address: '', state: MARKUP }],
+  containers: () => [{ name: `redis${MARKUP}`, node: 'n500', nodeId: '500', network: MARKUP, address: '', state: MARKUP },
+    { name: 'web', node: 'n500', nodeId: '500', network: 'warren', address: '', state: 'running', readiness: 'stopping' }],
   why: (query) => ({ good: true, verdict: `${query} ${MARKUP} from this node`, steps }),
   matrix(query) {
     query.forEach((id) => asked.add(id));
@@ -54,6 +55,7 @@ async function listsFailuresFirstAndNamesTheirNode(page) {
 
 async function keepsMarkupAsText(page) {
   for (const id of ['problems', 'matrix', 'why', 'nodes', 'containers']) assert.ok((await page.innerText(`#${id}`)).includes(MARKUP), id);
+  assert.match(await page.innerText('#containers'), /stopping/);
   assert.equal(await page.locator('main img').count(), 0);
 }
 

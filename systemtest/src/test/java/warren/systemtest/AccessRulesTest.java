@@ -301,6 +301,12 @@ final class AccessRulesTest {
     }
 
     private static void restartUnderProbes(int restarts) throws Exception {
+        // The node resets connections while the address is unused. Only the container's responses
+        // count.
+        cluster.b
+                .machine()
+                .sh(
+                        "nft 'table inet quiet { chain own { type filter hook output priority 0; tcp sport 5432 drop; }; }'");
         AtomicBoolean done = new AtomicBoolean();
         List<Future<Integer>> responses = new ArrayList<>();
         try (var threads = Executors.newCachedThreadPool()) {
@@ -318,6 +324,8 @@ final class AccessRulesTest {
             } finally {
                 done.set(true);
             }
+        } finally {
+            cluster.b.machine().sh("nft delete table inet quiet");
         }
         for (Future<Integer> each : responses) {
             assertEquals(0, each.get());

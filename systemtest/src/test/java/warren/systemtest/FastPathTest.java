@@ -43,8 +43,7 @@ final class FastPathTest {
             "(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true";
 
     /// Prints when a link comes up and when a `clsact` qdisc is added, in the kernel's order.
-    /// Neither
-    /// `ip monitor` nor `tc monitor` shows both.
+    /// Neither `ip monitor` nor `tc monitor` shows both.
     private static final String LINK_AND_QDISC_EVENTS =
             """
             $| = 1;

@@ -209,7 +209,7 @@ final class GuardedOverlayTest {
         b.container("gone", null);
         List<String> unused =
                 Manual.find(
-                        "inet6? ([^/]+)", b.machine().sh("ip -n gone address show scope global"));
+                        "inet6? ([^/ ]+)", b.machine().sh("ip -n gone address show scope global"));
         assertEquals(2, unused.size());
         a.awaitPing("ca", unused.getFirst());
         b.warren("detach", "gone").orFail();

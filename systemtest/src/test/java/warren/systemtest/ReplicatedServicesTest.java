@@ -246,11 +246,13 @@ final class ReplicatedServicesTest {
     @Order(7)
     void aFailedUpdateKeepsTheOldReplica() {
         Set<String> before = replicas(b);
+        run(b, "docker compose run --no-TTY --name migration app true");
         b.machine().write("/run/broken.yaml", "services: {app: {command: 'false'}}");
         assertTrue(
                 run(b, "! COMPOSE_FILE=compose.yaml:/run/broken.yaml ./rolling-update app 2>&1")
                         .contains("the old ones stay"));
         assertEquals(before, replicas(b));
+        run(b, "docker rm migration");
     }
 
     @Test
@@ -308,9 +310,58 @@ final class ReplicatedServicesTest {
         stack.awaitRoute("sidecar", Set.of("sidecar"));
     }
 
-    /// `DiscoveryAgentsTest` checks the deadline in virtual time.
+    /// Docker starts the containers before the agent has subscribed to its events again.
     @Test
     @Order(10)
+    void containersAreReadyAfterDockerRestarts() {
+        run(c, "docker rm --force sidecar sole");
+        List<String> names = List.of("r1", "r2", "r3");
+        names.forEach(
+                it ->
+                        serve(
+                                c,
+                                it,
+                                "restarted",
+                                80,
+                                "--network front --init --restart always --stop-timeout 3600"));
+        stack.awaitRoute("restarted", Set.copyOf(names));
+        c.stop();
+        c.start();
+        names.forEach(it -> DiscoveryChecks.awaitReadiness(stack.c, it, "ready"));
+        stack.awaitRoute("restarted", Set.copyOf(names));
+    }
+
+    @Test
+    @Order(7)
+    void theGuidesEntryPointStopsAServerGracefully() throws IOException {
+        a.machine()
+                .write(
+                        "/run/drain",
+                        Manual.shellBlocks(Manual.section("docs/services.md", "Rolling updates"))
+                                .getFirst());
+        String settings =
+                Manual.find(
+                                "(?s)```yaml\n(.*?)```",
+                                Manual.section("docs/services.md", "Rolling updates"))
+                        .getFirst();
+        a.machine().write("/run/drain.yaml", "services:\n" + settings);
+        a.machine()
+                .write(
+                        "/run/stand-in.yaml",
+                        "services: {app: {container_name: draining, volumes: ['/run/nginx.conf:/etc/nginx/nginx.conf', '/run/entry:/docker-entrypoint.sh']}}");
+        String compose = "docker compose -f /run/drain.yaml -f /run/stand-in.yaml ";
+        run(a, "echo 'exec \"$@\"' >/run/entry; chmod +x /run/entry; " + compose + "up --detach");
+        Await.until(
+                "nginx listens",
+                () -> a.exec("draining", "netstat", "-ltn").out().contains(":80 "));
+        run(a, compose + "stop");
+        assertEquals("0", a.inspect("draining", "{{.State.ExitCode}}"));
+        run(a, compose + "down");
+    }
+
+    /// `DiscoveryAgentsTest` checks the deadline in virtual time.
+    @Test
+    @Order(11)
     void traefikRecoversFromAPowerCut() {
         run(c, "docker compose up --wait app");
         stack.awaitRoute(SHOP, replicas(a, b, c));
@@ -326,7 +377,7 @@ final class ReplicatedServicesTest {
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     void theExampleCanBeRemoved() throws IOException {
         stack.cluster.a.await(
                 "c is dead",

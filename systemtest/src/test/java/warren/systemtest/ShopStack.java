@@ -16,9 +16,8 @@ import warren.lab.UpstreamDns;
 import warren.lab.WarrenNode;
 
 /// `examples/traefik` on the hosts `a` and `b`, started by the commands of its README, with
-/// stand-ins
-/// for the images. Host `a` also runs Traefik 2, and nginx with the manual's settings. Host `c` is
-/// empty.
+/// stand-ins for the images. Host `a` also runs Traefik 2, and nginx with the manual's settings.
+/// Host `c` is empty.
 final class ShopStack implements AutoCloseable {
     static final String README = "examples/traefik/README.md";
 

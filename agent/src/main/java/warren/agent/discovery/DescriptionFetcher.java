@@ -18,8 +18,7 @@ import warren.agent.share.EncodedDescription;
 import warren.cluster.node.NodeId;
 
 /// Fetches descriptions from their nodes, piece by piece, and repeats lost requests. Reads no
-/// clock.
-/// Confined to the discovery loop.
+/// clock. Confined to the discovery loop.
 final class DescriptionFetcher {
     /// The responses to this many requests fit the socket's default receive buffer.
     private static final int WINDOW = 32;

@@ -47,8 +47,7 @@ final class DescriptionStore {
     }
 
     /// The last version that arrived. A renamed container thus stays listed while its new
-    /// description
-    /// is fetched.
+    /// description is fetched.
     @Nullable EncodedDescription get(ContainerKey key) {
         return all.get(key);
     }
@@ -130,9 +129,8 @@ final class DescriptionStore {
             } else {
                 directory().write(node.toString(), out.toBytes());
             }
-        } catch (
-                IOException
-                        e) { // `status` already reports a state directory that cannot be written
+        } catch (IOException e) {
+            // `status` already reports a state directory that cannot be written.
             failed.add(node);
             LOG.log(Level.DEBUG, "descriptions not saved reason={0}", e.getMessage());
         }

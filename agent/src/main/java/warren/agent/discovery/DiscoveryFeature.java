@@ -25,8 +25,7 @@ import warren.control.api.SharedContainer;
 import warren.net.IpAddress;
 
 /// Answers other nodes' requests for descriptions and, with the setting `discovery`, serves the
-/// API.
-/// Without that setting it has no thread, socket or file. Thread-safe.
+/// API. Without that setting it has no thread, socket or file. Thread-safe.
 public final class DiscoveryFeature implements Feature, AutoCloseable {
     private static final Logger LOG = System.getLogger(DiscoveryFeature.class.getName());
 

@@ -44,8 +44,8 @@ final class DiscoveryLoop {
     /// A node that has sent no description for this long is reported, and no longer waited for.
     private static final Duration OVERDUE = Duration.ofSeconds(5);
 
-    /// How long after a start the socket may stay closed for nodes that are neither alive nor dead.
-    private static final long SUSPECTS_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /// How long after a start the socket may stay closed while the list is incomplete.
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int NAMES_SHOWN = 3;
 
@@ -76,7 +76,8 @@ final class DiscoveryLoop {
         this.server =
                 new DiscoveryServer(
                         core.config().runDirectory(),
-                        new DockerRoutes(() -> listing, subscribers, core.host()));
+                        new DockerRoutes(() -> listing, subscribers, core.host()),
+                        Drain.TIMEOUT);
         this.loop = core.host().loop("discovery", this::run);
     }
 
@@ -104,7 +105,9 @@ final class DiscoveryLoop {
     void stop() {
         loop.stop(Loop.TIMEOUT);
         server.close();
-        store.unsaved().forEach(store::save);
+        if (!loop.isRunning()) {
+            store.unsaved().forEach(store::save);
+        }
     }
 
     private void runSoon() {
@@ -148,7 +151,9 @@ final class DiscoveryLoop {
 
         // Proxies keep their routes while the socket is closed, but drop those that a list lacks.
         caughtUp =
-                caughtUp || (namesCurrent && sending.isEmpty() && !awaitsSuspects(map, nowNanos));
+                caughtUp
+                        || nowNanos - startNanos >= CATCH_UP_NANOS
+                        || (namesCurrent && sending.isEmpty() && !hasSuspects(map));
         if (caughtUp) {
             Finding failure = server.listen();
             problems =
@@ -168,13 +173,11 @@ final class DiscoveryLoop {
     }
 
     /// After a start, a dead node is only suspect for a few seconds. Listing its containers
-    /// meanwhile
-    /// would make the proxy send requests to them again.
-    private boolean awaitsSuspects(NetworkMap map, long nowNanos) {
-        return nowNanos - startNanos < SUSPECTS_NANOS
-                && served(map, _ -> true)
-                        .map(it -> map.member(it.key().node()))
-                        .anyMatch(it -> it != null && it.state() == MemberState.SUSPECT);
+    /// meanwhile would make the proxy send requests to them again.
+    private boolean hasSuspects(NetworkMap map) {
+        return served(map, _ -> true)
+                .map(it -> map.member(it.key().node()))
+                .anyMatch(it -> it != null && it.state() == MemberState.SUSPECT);
     }
 
     private void update(NetworkMap map, long nowNanos) {

@@ -28,9 +28,11 @@ final class DiscoveryServer implements AutoCloseable {
     private final Path directory;
     private final Path socket;
     private final DockerRoutes routes;
+    private final Drain drain;
     private @Nullable WebServer server;
 
-    DiscoveryServer(Path runDirectory, DockerRoutes routes) {
+    DiscoveryServer(Path runDirectory, DockerRoutes routes, Duration drainTimeout) {
+        this.drain = new Drain(drainTimeout);
         this.directory = runDirectory.resolve("discovery");
         this.socket = directory.resolve("docker.sock");
         this.routes = routes;
@@ -44,8 +46,8 @@ final class DiscoveryServer implements AutoCloseable {
             return null;
         }
         close();
-        if (Files.isDirectory(
-                socket, LinkOption.NOFOLLOW_LINKS)) { // Docker creates a missing mount source
+        // Docker creates a directory in place of a missing mount source.
+        if (Files.isDirectory(socket, LinkOption.NOFOLLOW_LINKS)) {
             return ProblemCode.DISCOVERY_FAILED.of(
                     "cannot serve discovery, because " + socket + " is a directory",
                     "remove it, and mount " + directory + " in containers instead of the socket");
@@ -69,6 +71,7 @@ final class DiscoveryServer implements AutoCloseable {
         // Bound outside the directory, where a container could swap it for a link before the chmod.
         Path bound = directory.resolveSibling("discovery.new");
         Files.deleteIfExists(bound);
+        drain.resume();
         server =
                 WebServer.builder()
                         .bindAddress(UnixDomainSocketAddress.of(bound))
@@ -76,7 +79,7 @@ final class DiscoveryServer implements AutoCloseable {
                         .maxTcpConnections(MAX_CONNECTIONS)
                         .idleConnectionTimeout(IDLE)
                         .addProtocol(protocol())
-                        .routing(routing -> routing.any(routes))
+                        .routing(routing -> routing.addFilter(drain).any(routes))
                         .build()
                         .start();
         Files.setPosixFilePermissions(bound, PosixFilePermissions.fromString("rw-rw-rw-"));
@@ -99,6 +102,7 @@ final class DiscoveryServer implements AutoCloseable {
         WebServer running = server;
         server = null;
         if (running != null) {
+            drain.await();
             routes.subscribers().disconnectAll();
             running.stop();
         }

@@ -13,7 +13,7 @@ import warren.control.text.Printable;
 
 /// Writes the objects of one response in the form of Docker's API.
 final class DockerJson {
-    /// The oldest version that Docker 29's client accepts.
+    /// The oldest version that Docker 29.0's client accepts.
     static final String API_VERSION = "1.44";
 
     private final JsonGenerator out;

@@ -172,12 +172,25 @@ record DockerRoutes(Supplier<Listing> listing, Subscribers subscribers, InstantS
             while (true) {
                 List<Listing.Event> events = subscription.next();
                 if (events.isEmpty() || events.stream().anyMatch(wanted)) {
-                    write(out, events.stream().filter(wanted).toList());
+                    write(
+                            out,
+                            events.stream()
+                                    .filter(wanted)
+                                    .limit(eventsPerChange(request))
+                                    .toList());
                 }
             }
         } catch (InterruptedException | JacksonException | UncheckedIOException e) {
             throw new CloseConnectionException("the subscription has ended", e);
         }
+    }
+
+    /// Traefik inspects every container again for each event, whatever the event says. If a node
+    /// with 100 of 5,000 containers failed, one event for each would cause half a million requests.
+    private static long eventsPerChange(ServerRequest request) {
+        return request.headers().first(HeaderNames.USER_AGENT).orElse("").startsWith("Traefik")
+                ? 1
+                : Long.MAX_VALUE;
     }
 
     /// Without events, it writes a space, which sends the headers or tests the connection.

@@ -36,7 +36,10 @@ record ListedContainer(
         if (labels.keySet().stream().noneMatch(it -> it.startsWith("traefik."))) {
             labels.put("traefik.enable", "false");
         }
-        labels.put("warren.node", node); // replaces a label that the container has set
+        // A container must not forge its node, also not as `warren_node`, which Prometheus equates.
+        labels.keySet()
+                .removeIf(it -> it.startsWith("warren") && it.matches("warren[^A-Za-z0-9]node"));
+        labels.put("warren.node", node);
         return labels;
     }
 }

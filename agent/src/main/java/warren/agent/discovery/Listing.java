@@ -48,7 +48,7 @@ record Listing(ServedNetworks networks, Map<String, ListedContainer> containers)
                 candidates.put(id, new Candidate(container, source.reach()));
                 if (each.readiness() == Readiness.READY) {
                     bestReplica.merge(
-                            description.settingsHash(),
+                            description.serviceHash(),
                             source.reach(),
                             BinaryOperator.minBy(Reach::compareTo));
                 }
@@ -58,7 +58,7 @@ record Listing(ServedNetworks networks, Map<String, ListedContainer> containers)
         for (Candidate each : candidates.values()) {
             Reach best =
                     bestReplica.getOrDefault(
-                            each.container.description().settingsHash(), each.reach);
+                            each.container.description().serviceHash(), each.reach);
             if (each.reach.compareTo(best) <= 0) {
                 listed.put(each.container.id(), each.container);
             }
@@ -84,8 +84,7 @@ record Listing(ServedNetworks networks, Map<String, ListedContainer> containers)
     }
 
     /// Finds containers as Docker does: by ID, then by name, then by the start of an ID. Names
-    /// repeat
-    /// between hosts.
+    /// repeat between hosts.
     List<ListedContainer> find(String reference) {
         ListedContainer exact = containers.get(reference);
         if (exact != null) {

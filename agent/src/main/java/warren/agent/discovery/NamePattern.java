@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /// The regular expression in a `name` filter. Unlike Go's matcher, Java's can take exponential
-/// time.
-/// So this class accepts no groups or counted repetitions, and limits the steps of each match.
+/// time. So this class accepts no groups or counted repetitions, and limits the steps of each
+/// match.
 record NamePattern(Pattern pattern) {
     private static final int MAX_LENGTH = 256;
     private static final int MAX_STEPS = 20_000;

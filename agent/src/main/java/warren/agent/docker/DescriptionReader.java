@@ -28,6 +28,8 @@ final class DescriptionReader {
     private static final Pattern PORTS =
             Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?(?:/(tcp|udp|sctp))?");
 
+    private static final String TRAEFIK_ENABLE = "traefik.enable";
+
     private final JsonParser json;
     private final Predicate<String> isShared;
     private final SortedMap<String, String> labels = new TreeMap<>();
@@ -101,6 +103,11 @@ final class DescriptionReader {
             String value = BoundedText.read(json);
             labels.put(label, value);
             size += label.length() + value.length();
+        } else if (label.equals(TRAEFIK_ENABLE)
+                && !BoundedText.read(json).matches("(?i)true|t|1")) {
+            // Otherwise a prefix such as `traefik.http` would publish a container that has opted
+            // out.
+            labels.put(label, "false");
         }
     }
 

@@ -22,6 +22,7 @@ record DockerContainer(
         DockerState state,
         StopSettings stop,
         DockerLabels labels,
+        DiscoveryMount mount,
         String networkMode,
         List<Endpoint> endpoints) {
     /// Docker registers no names on these networks.
@@ -71,6 +72,7 @@ record DockerContainer(
                 DockerState.parse(inspect.path("State")),
                 StopSettings.parse(inspect.path("Config")),
                 DockerLabels.parse(inspect.at("/Config/Labels")),
+                DiscoveryMount.parse(inspect.path("Mounts")),
                 inspect.at("/HostConfig/NetworkMode").stringValue(""),
                 endpoints);
     }
@@ -112,12 +114,13 @@ record DockerContainer(
     }
 
     DockerContainer after(String action) {
-        return new DockerContainer(name, state.after(action), stop, labels, networkMode, endpoints);
+        return new DockerContainer(
+                name, state.after(action), stop, labels, mount, networkMode, endpoints);
     }
 
     DockerContainer with(@Nullable EncodedDescription description) {
         var described = new DockerLabels(labels.share(), labels.unknown(), description);
-        return new DockerContainer(name, state, stop, described, networkMode, endpoints);
+        return new DockerContainer(name, state, stop, described, mount, networkMode, endpoints);
     }
 
     DockerContainer without(String networkId) {
@@ -126,6 +129,7 @@ record DockerContainer(
                 state,
                 stop,
                 labels,
+                mount,
                 networkMode,
                 endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());
     }

@@ -29,6 +29,7 @@ import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.agent.share.OwnDescriptions;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
@@ -58,6 +59,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     private final ClusterDescriptor cluster;
     private final Attachments attachments;
     private final OwnDescriptions descriptions;
+    private final List<String> served;
     private final DockerNetworks networks;
     private final DockerPlugin plugin;
     private final DockerApi docker;
@@ -73,6 +75,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
 
     public DockerEngine(NodeCore core, Attachments attachments, OwnDescriptions descriptions) {
         this.descriptions = descriptions;
+        this.served = core.config().services().get(Settings.DISCOVERY);
         this.host = core.host();
         this.files = core.files();
         this.cluster = core.cluster();
@@ -156,7 +159,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
             return List.of();
         }
         if (!now.watch.isDockerStopped()) {
-            return now.watch.labelProblems();
+            return now.watch.discoveryProblems(served);
         }
         String problem = "Docker is enabled on this node, but is not running";
         return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));

@@ -10,7 +10,8 @@ import tools.jackson.core.JsonToken;
 ///
 /// @param container the container's ID; empty if the event concerns only a network
 /// @param network the network's ID; empty for container events
-/// @param signal the number of the signal in a `kill` event; empty for other events
+/// @param signal the number of the signal in a `kill` event; empty for other events. Docker
+///     overwrites it if the container has a label named `signal`
 record DockerEvent(String action, String container, String network, String signal) {
     /// Selects the events that affect names, readiness or networks.
     static final String FILTER =

@@ -48,6 +48,9 @@ final class DockerFields extends TokenFilter {
                     "StopSignal",
                     "StopTimeout",
                     "NetworkMode",
+                    "StartedAt",
+                    "Mounts",
+                    "Source",
                     "message");
 
     /// Includes misspellings such as `Warren_share`.

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Availability;
@@ -42,7 +42,7 @@ final class DockerInventory {
     private final Set<String> unknown = new HashSet<>();
 
     private final StopSignals signals;
-    private final Function<String, Availability> published;
+    private final Supplier<Map<String, Availability>> published;
     private boolean failed;
 
     /// @param published what the node publishes now, by the key of an endpoint. After a start, that
@@ -52,7 +52,7 @@ final class DockerInventory {
             Executor background,
             Executor loop,
             LongSupplier clock,
-            Function<String, Availability> published) {
+            Supplier<Map<String, Availability>> published) {
         this.signals = new StopSignals(clock);
         this.published = published;
         this.docker = docker;
@@ -94,7 +94,7 @@ final class DockerInventory {
                 signals.forget(id);
                 inspect(id);
             }
-            case "kill" -> signals.add(id, event.signal());
+            case "kill" -> signals.add(id, event.signal(), containers.get(id));
             case "disconnect" ->
                     containers.computeIfPresent(id, (_, it) -> it.without(event.network()));
             case "destroy" -> containers.remove(id);
@@ -129,6 +129,10 @@ final class DockerInventory {
         return names;
     }
 
+    List<DockerContainer> running() {
+        return containers.values().stream().filter(it -> it.state().running()).toList();
+    }
+
     DockerShares shares(Set<String> keys) {
         return new DockerShares(containers, unknown, keys, this::readiness);
     }
@@ -138,7 +142,7 @@ final class DockerInventory {
         Stream<Share> waiting =
                 unknown.isEmpty()
                         ? Stream.empty()
-                        : published.apply(key).shares().stream()
+                        : published.get().getOrDefault(key, Availability.READY).shares().stream()
                                 .filter(
                                         share ->
                                                 unknown.stream()
@@ -217,8 +221,11 @@ final class DockerInventory {
 
     private void inspected(String id, @Nullable DockerContainer container) {
         inspecting.remove(id);
-        if (unknown.remove(id) && container != null && wasStopping(container)) {
-            signals.add(id, String.valueOf(container.stop().signal()));
+        if (unknown.remove(id) && container != null && wasStopping(id, container)) {
+            signals.add(id, String.valueOf(container.stop().signal()), container);
+        }
+        if (container != null) {
+            signals.inspected(id, container.state().started());
         }
         containers.compute(id, (_, _) -> container);
         if (stale.remove(id)) {
@@ -227,9 +234,20 @@ final class DockerInventory {
     }
 
     /// Whether the previous agent saw the container's stop signal. A restart would have given the
-    /// container new endpoints.
-    private boolean wasStopping(DockerContainer container) {
-        return container.endpoints().stream()
-                .anyMatch(it -> published.apply(it.key()).readiness() == Readiness.STOPPING);
+    /// container new endpoints. A sidecar has no endpoint, so its share tells.
+    private boolean wasStopping(String id, DockerContainer container) {
+        Map<String, Availability> before = published.get();
+        Stream<Readiness> states =
+                container.endpoints().isEmpty()
+                        ? before.values().stream()
+                                .flatMap(it -> it.shares().stream())
+                                .filter(it -> id.startsWith(it.id()))
+                                .map(Share::readiness)
+                        : container.endpoints().stream()
+                                .map(
+                                        it ->
+                                                before.getOrDefault(it.key(), Availability.READY)
+                                                        .readiness());
+        return states.anyMatch(Readiness.STOPPING::equals);
     }
 }

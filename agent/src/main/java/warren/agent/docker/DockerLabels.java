@@ -62,13 +62,13 @@ record DockerLabels(
         if (!attached) {
             return ProblemCode.SHARE_IGNORED.of(
                     container + " is not shared, because it is on no Warren network",
-                    "connect it to a network of the proxy, or remove its label " + ShareLabel.NAME);
+                    "connect it to a network of the proxy; restart a sidecar whose main container has restarted");
         }
         if (description == null) {
             return ProblemCode.SHARE_TOO_LARGE.of(
                     "%s is not shared, because its shared labels, variables and ports exceed %d KiB"
                             .formatted(container, Description.MAX_BYTES >> 10),
-                    "shorten them, or use longer prefixes in " + ShareLabel.NAME);
+                    "shorten them, or move settings into the proxy's own configuration");
         }
         Description shared = description.decode();
         if (shared.variables().isEmpty()
@@ -77,7 +77,7 @@ record DockerLabels(
                     container
                             + " shares no label or variable, because none starts with "
                             + printable(share.prefixes()),
-                    "list case-sensitive prefixes, as in warren.share=traefik; warren.share=warren shares only the address and ports");
+                    "list case-sensitive prefixes, as in warren.share=traefik; if the container needs no labels, use warren.share=warren");
         }
         return null;
     }

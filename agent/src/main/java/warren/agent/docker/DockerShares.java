@@ -41,22 +41,34 @@ final class DockerShares {
                     String ownerId =
                             mode.startsWith(SIDECAR) ? mode.substring(SIDECAR.length()) : id;
                     DockerContainer owner = containers.get(ownerId);
-                    if (container.state().running() && !unknown.contains(ownerId)) {
-                        List<String> keys =
-                                owner == null
-                                        ? List.of()
-                                        : owner.endpoints().stream()
-                                                .map(DockerContainer.Endpoint::key)
-                                                .filter(warrenKeys::contains)
-                                                .toList();
-                        add(container, keys, readiness.apply(id, container));
+                    if (!container.state().running() || unknown.contains(ownerId)) {
+                        return;
+                    }
+                    Readiness own = readiness.apply(id, container);
+                    // After a restart of the owner, a sidecar is left in the old namespace.
+                    if (owner == null
+                            || owner.state().started().isAfter(container.state().started())) {
+                        add(container, List.of(), own);
+                    } else {
+                        boolean ownerStops = readiness.apply(ownerId, owner) == Readiness.STOPPING;
+                        add(
+                                container,
+                                keys(owner, warrenKeys),
+                                ownerStops ? Readiness.STOPPING : own);
                     }
                 });
     }
 
+    private static List<String> keys(DockerContainer owner, Set<String> warrenKeys) {
+        return owner.endpoints().stream()
+                .map(DockerContainer.Endpoint::key)
+                .filter(warrenKeys::contains)
+                .toList();
+    }
+
     private void add(DockerContainer container, List<String> keys, Readiness readiness) {
-        if (readiness
-                != Readiness.STOPPING) { // it loses its networks before Docker reports its exit
+        // A stopping container may lose its networks before Docker reports its exit.
+        if (readiness != Readiness.STOPPING) {
             labelled.add(new Labelled(container, !keys.isEmpty()));
         }
         EncodedDescription description = container.labels().description();

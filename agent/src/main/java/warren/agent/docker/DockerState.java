@@ -1,29 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.docker;
 
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.Readiness;
 
 /// The part of a container's state that events change. Immutable.
 ///
 /// @param health `starting`, `healthy`, `unhealthy`, or `none` without a health check
-record DockerState(boolean running, boolean paused, String health) {
+/// @param started when this run of the container began
+record DockerState(boolean running, boolean paused, String health, Instant started) {
     static DockerState parse(JsonNode state) {
         return new DockerState(
                 state.path("Running").booleanValue(false),
                 state.path("Paused").booleanValue(false),
-                state.at("/Health/Status").stringValue("none"));
+                state.at("/Health/Status").stringValue("none"),
+                time(state.path("StartedAt")));
+    }
+
+    private static Instant time(JsonNode text) {
+        try {
+            return Instant.parse(text.stringValue(""));
+        } catch (DateTimeParseException _) {
+            return Instant.EPOCH;
+        }
     }
 
     DockerState after(String action) {
         return switch (action) {
-            case "health_status: healthy" -> new DockerState(running, paused, "healthy");
-            case "health_status: unhealthy" -> new DockerState(running, paused, "unhealthy");
-            case "pause" -> new DockerState(running, true, health);
+            case "health_status: healthy" -> new DockerState(running, paused, "healthy", started);
+            case "health_status: unhealthy" ->
+                    new DockerState(running, paused, "unhealthy", started);
+            case "pause" -> new DockerState(running, true, health, started);
             // Docker marks a paused container as unhealthy until its next check, without an event.
             case "unpause" ->
-                    new DockerState(running, false, health.equals("none") ? health : "unhealthy");
-            case "die" -> new DockerState(false, paused, health);
+                    new DockerState(
+                            running, false, health.equals("none") ? health : "unhealthy", started);
+            case "die" -> new DockerState(false, paused, health, started);
             default -> this;
         };
     }

@@ -66,6 +66,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private boolean networksFailed;
     private volatile Map<String, RuleSource> ruleSources = Map.of();
     private volatile DockerShares shares = DockerShares.NONE;
+    private volatile List<DockerContainer> running = List.of();
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -138,17 +139,20 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         };
     }
 
-    /// Reports mistakes in the containers' labels.
-    List<Finding> labelProblems() {
-        return shares.problems();
+    /// Reports mistakes in the containers' labels and mounts.
+    ///
+    /// @param served the setting `discovery`
+    List<Finding> discoveryProblems(List<String> served) {
+        return Stream.concat(
+                        shares.problems().stream(),
+                        running.stream()
+                                .flatMap(it -> Stream.ofNullable(it.mount().problem(it, served))))
+                .toList();
     }
 
-    private Availability published(String key) {
+    private Map<String, Availability> published() {
         return attachments.all().stream()
-                .filter(it -> it.name().equals(key))
-                .map(it -> it.names().availability())
-                .findFirst()
-                .orElse(Availability.READY);
+                .collect(Collectors.toMap(Container::name, it -> it.names().availability()));
     }
 
     private void post(Runnable task) {
@@ -201,6 +205,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         Set<String> held = held(attachments);
         Map<String, ContainerNames> names = inventory.names(held);
         ruleSources = inventory.ruleSources();
+        running = inventory.running();
         shares = inventory.shares(held);
         descriptions.set(shares.descriptions()); // before other nodes learn of them
         attachments.setNames(names);
@@ -221,10 +226,13 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         recovery.run(listed, nowNanos);
     }
 
-    /// A shared sidecar has no endpoint, but a label for Warren.
+    /// A shared sidecar has no endpoint, and neither has a proxy on Docker's default bridge.
     private static boolean isRelevant(JsonNode listed) {
-        return !DockerContainer.parse(listed).endpoints().isEmpty()
-                || (!listed.path("Labels").isEmpty()
+        DockerContainer container = DockerContainer.parse(listed);
+        boolean usesDiscovery =
+                !listed.path("Labels").isEmpty() || container.mount() != DiscoveryMount.NONE;
+        return !container.endpoints().isEmpty()
+                || (usesDiscovery
                         && listed.path("State").stringValue("").matches("running|paused"));
     }
 

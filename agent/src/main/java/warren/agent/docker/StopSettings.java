@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 /// How Docker stops a container.
 ///
 /// @param signal the number of its stop signal
-/// @param timeoutSeconds how long Docker waits before it sends SIGKILL
+/// @param timeoutSeconds how long Docker waits before it sends SIGKILL; negative for no limit
 record StopSettings(int signal, long timeoutSeconds) {
     private static final int SIGKILL = 9;
     private static final int SIGTERM = 15;
@@ -51,6 +51,9 @@ record StopSettings(int signal, long timeoutSeconds) {
 
     /// A container that still runs this long after the signal has ignored it.
     long stoppingNanos() {
-        return TimeUnit.SECONDS.toNanos(Math.max(MIN_STOPPING_SECONDS, timeoutSeconds));
+        return TimeUnit.SECONDS.toNanos(
+                timeoutSeconds < 0
+                        ? Integer.MAX_VALUE
+                        : Math.max(MIN_STOPPING_SECONDS, timeoutSeconds));
     }
 }

@@ -112,6 +112,7 @@ public enum ProblemCode {
     // Service discovery
     DISCOVERY_FAILED(Impact.OTHER),
     DISCOVERY_INCOMPLETE(Impact.OTHER),
+    DISCOVERY_MOUNT(Impact.ADVISORY),
     SHARE_EMPTY(Impact.ADVISORY),
     SHARE_IGNORED(Impact.OTHER),
     SHARE_TOO_LARGE(Impact.OTHER),

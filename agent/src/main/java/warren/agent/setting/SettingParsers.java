@@ -152,7 +152,7 @@ public final class SettingParsers {
                 || names.isEmpty()
                 || !names.stream().allMatch(it -> it.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"))) {
             throw new IllegalArgumentException(
-                    "expected network names, such as warren, front, or off");
+                    "expected off or a list of networks, such as `warren, front`");
         }
         return names.stream().distinct().toList();
     }

@@ -65,8 +65,16 @@ public record Description(
         return out.put(encodeSettings()).toBytes();
     }
 
-    /// The labels and variables, which the replicas of one service have in common.
-    byte[] encodeSettings() {
+    /// What the replicas of one service have in common: the labels, the variables, and the image
+    /// without its registry and tag. Different services may share the same single label, as for
+    /// Prometheus.
+    byte[] encodeService() {
+        WireWriter out = new WireWriter();
+        write(out, image.substring(image.lastIndexOf('/') + 1).split("[:@]", 2)[0]);
+        return out.put(encodeSettings()).toBytes();
+    }
+
+    private byte[] encodeSettings() {
         WireWriter out = new WireWriter().varint(labels.size());
         labels.forEach(
                 (label, value) -> {

@@ -11,14 +11,14 @@ import warren.agent.container.Share;
 public final class EncodedDescription {
     private final byte[] bytes;
     private final int hash;
-    private final long settingsHash;
+    private final long serviceHash;
     private final String id;
     private final boolean checked;
 
     private EncodedDescription(byte[] bytes, Description description) {
         this.bytes = bytes;
         this.hash = sha256(bytes).getInt();
-        this.settingsHash = sha256(description.encodeSettings()).getLong();
+        this.serviceHash = sha256(description.encodeService()).getLong();
         this.id = description.id();
         this.checked = description.checked();
     }
@@ -52,9 +52,9 @@ public final class EncodedDescription {
         return hash;
     }
 
-    /// Equal for containers that share identical labels and variables.
-    public long settingsHash() {
-        return settingsHash;
+    /// Equal for the replicas of one service: see [Description#encodeService].
+    public long serviceHash() {
+        return serviceHash;
     }
 
     public String id() {

@@ -3,23 +3,29 @@ package warren.agent.discovery;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import warren.agent.share.DescriptionMessage;
 import warren.agent.share.DescriptionMessage.Piece;
 import warren.agent.share.DescriptionMessage.Request;
 import warren.agent.share.Descriptions;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.OwnDescriptions;
+import warren.agent.store.StateDirectory;
 import warren.cluster.node.NodeId;
 
 class DescriptionFetcherTest {
@@ -100,5 +106,19 @@ class DescriptionFetcherTest {
         Piece piece = owner.answer(network.getFirst().request);
         assertNull(fetcher.receive(new NodeId(0, 2), piece, 0));
         assertNotNull(fetcher.receive(new NodeId(0, 1), piece, 0));
+    }
+
+    @Test
+    void theStoreIsFullAtItsLimitUntilItIsPruned(@TempDir Path state) {
+        DescriptionStore store = new DescriptionStore(StateDirectory.open(state));
+        EncodedDescription large = Descriptions.of(1, "app", Map.of("a", "x".repeat(16_000)));
+        for (int node = 0; node * large.length() < DescriptionStore.MAX_BYTES; node++) {
+            assertFalse(store.isFull());
+            store.put(new NodeId(0, node), large);
+            store.put(new NodeId(0, node), large);
+        }
+        assertTrue(store.isFull());
+        store.retain(Set.of());
+        assertFalse(store.isFull());
     }
 }

@@ -12,6 +12,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URLEncoder;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +56,13 @@ class DiscoveryApiTest {
                     1,
                     "web",
                     Readiness.READY,
-                    Map.of("traefik.rule", "a=\"b\"\n", "warren.node", "forged"));
+                    Map.of(
+                            "traefik.rule",
+                            "a=\"b\"\n",
+                            "warren.node",
+                            "forged",
+                            "warren_node",
+                            "forged"));
     private static final ListedContainer DB =
             container(2, "db", Readiness.STARTING, Map.of("job", "a b"));
 
@@ -86,7 +96,9 @@ class DiscoveryApiTest {
         socket = run.resolve("discovery/docker.sock");
         server =
                 new DiscoveryServer(
-                        run, new DockerRoutes(() -> listing, subscribers, InstantSource.system()));
+                        run,
+                        new DockerRoutes(() -> listing, subscribers, InstantSource.system()),
+                        Duration.ZERO);
         assertNull(server.listen());
     }
 
@@ -233,6 +245,45 @@ class DiscoveryApiTest {
                 List.of("die", "health_status: healthy", "start"),
                 List.of(action(all), action(all), action(all)));
         assertEquals("health_status: healthy", action(health));
+    }
+
+    @Test
+    void traefikGetsOneEventForEachChangeOfTheList() throws IOException {
+        try (SocketChannel traefik = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            traefik.write(
+                    UTF_8.encode(
+                            "GET /events HTTP/1.1\r\nHost: x\r\nUser-Agent: Traefik 3\r\n\r\n"));
+            Iterator<String> events =
+                    new BufferedReader(Channels.newReader(traefik, UTF_8))
+                            .lines()
+                            .filter(it -> it.startsWith("{"))
+                            .iterator();
+            assertTrue(events.next().contains("start"));
+            subscribers.publish(listing().eventsSince(listing));
+            subscribers.publish(listing.eventsSince(listing()));
+            assertTrue(events.next().contains("die") && events.next().contains("start"));
+        }
+    }
+
+    @Test
+    void aStoppingServerRefusesListsButFinishesInspections() throws Exception {
+        server.close();
+        server =
+                new DiscoveryServer(
+                        socket.getParent().getParent(),
+                        new DockerRoutes(() -> listing, subscribers, InstantSource.system()),
+                        Duration.ofHours(1));
+        assertNull(server.listen());
+        assertEquals(2, get("/containers/json").size());
+        Thread stopping = Thread.startVirtualThread(server::close);
+        try {
+            Eventually.holds(
+                    "lists are refused", () -> send("GET", "/containers/json").status() == 503);
+            assertEquals("/db", get("/containers/db/json").path("Name").stringValue());
+        } finally {
+            stopping.interrupt();
+            stopping.join();
+        }
     }
 
     @Test

@@ -20,8 +20,7 @@ class DockerInventoryTest {
     private final List<Runnable> requests = new ArrayList<>();
     private final List<Runnable> results = new ArrayList<>();
     private final DockerInventory inventory =
-            new DockerInventory(
-                    docker, requests::add, results::add, () -> 0, _ -> Availability.READY);
+            new DockerInventory(docker, requests::add, results::add, () -> 0, Map::of);
 
     /// A container on `warren`, with extra endpoint fields, and on a bridge.
     private void container(String id, String name, String fields) {

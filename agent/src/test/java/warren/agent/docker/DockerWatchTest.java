@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
@@ -173,6 +176,44 @@ class DockerWatchTest extends PluginTest {
         assertEquals(
                 Description.MAX_BYTES + 1,
                 docker.list().at("/0/Config/Labels/warren.allow").stringValue().length());
+    }
+
+    /// Each container is found by the resync after a start, although it has no endpoint.
+    @ParameterizedTest
+    @CsvSource({
+        "/var/run/warren/discovery/docker.sock, other, front, socket itself",
+        "/run/warren/discovery/, other, , discovery is off",
+        "/run/warren/discovery, other, front, listed on front",
+        "/srv, warren.shar, , warren.shar"
+    })
+    void namesAMistakeInTheSetupOfDiscovery(String mount, String label, String served, String words)
+            throws Exception {
+        String fields = "'Id':'a','Mounts':[{'Source':'" + mount + "'}],";
+        String labels = "'Labels':{'" + label + "':''}";
+        inspect(
+                "{" + fields + labels + ",'State':'running'}",
+                "{" + fields + "'Config':{" + labels + "},'State':{'Running':true}}");
+        String report = watch.discoveryProblems(Stream.ofNullable(served).toList()).toString();
+        assertTrue(report.contains(words), report);
+    }
+
+    @Test
+    void wakesWhenAContainerNoLongerCountsAsStopping() throws Exception {
+        String json = "{'Id':'a','NetworkSettings':{'Networks':{'warren':{'EndpointID':'e'}}}}";
+        inspect(json, json);
+        docker.stream.put(Optional.of(new DockerEvent("kill", "a", "", "15")));
+        docker.idle.acquire();
+        pass(0);
+        pass(55);
+        assertEquals(TimeUnit.SECONDS.toNanos(5), watch.run(nowNanos) - nowNanos);
+    }
+
+    private void inspect(String listed, String inspected) throws Exception {
+        docker.containers(listed.replace('\'', '"'));
+        docker.answers.put("/containers/a/json", inspected.replace('\'', '"'));
+        connect("first");
+        requests.removeFirst().run();
+        pass(0);
     }
 
     private static Container attached(@Nullable AccessRule rule) {

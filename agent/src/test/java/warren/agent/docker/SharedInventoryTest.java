@@ -41,7 +41,7 @@ class SharedInventoryTest {
                     requests::add,
                     Runnable::run,
                     () -> TimeUnit.SECONDS.toNanos(seconds),
-                    _ -> published);
+                    () -> Map.of(KEY, published));
 
     private void define(String id, String state, String config) {
         String network =
@@ -112,7 +112,7 @@ class SharedInventoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"null, 60", "5, 60", "300, 300"})
+    @CsvSource({"null, 60", "5, 60", "300, 300", "-1, 2147483647"})
     void aContainerThatIgnoresItsSignalReturns(String timeout, int expected) {
         start(APP, "", "'StopTimeout':" + timeout);
         after("kill", "15");
@@ -142,6 +142,57 @@ class SharedInventoryTest {
         assertEquals(List.of("a", "b"), sharedIds());
         inventory.apply(new DockerEvent("die", SIDECAR, ""));
         assertEquals(List.of("a"), sharedIds());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, STOPPING", "2, READY"})
+    void aSignalEndsWithItsRunEvenIfTheEventsAreMissed(int day, Readiness expected) {
+        start(APP, startedOn(1), "");
+        after("kill", "15");
+        define(APP, startedOn(day), "");
+        inventory.resync(Set.of(APP));
+        requests.removeFirst().run();
+        assertEquals(expected, availability().readiness());
+    }
+
+    private static String startedOn(int day) {
+        return ",'StartedAt':'2026-01-0" + day + "T00:00:00.123456789Z'";
+    }
+
+    @Test
+    void aSidecarLeavesWithTheOwnerOfItsNamespace() {
+        start(APP, startedOn(1), "");
+        start(SIDECAR, startedOn(2), SHARED);
+        after("kill", "15");
+        assertEquals(Readiness.STOPPING, availability().shares().getFirst().readiness());
+        start(APP, startedOn(3), "");
+        assertEquals(List.of(), sharedIds());
+        assertTrue(ProblemCode.SHARE_IGNORED.isIn(shares().problems()));
+    }
+
+    @Test
+    void aSidecarKeepsDrainingUnderANewAgent() {
+        published =
+                new Availability(
+                        true,
+                        Readiness.READY,
+                        List.of(new Share("b".repeat(12), 1, Readiness.STOPPING)));
+        define(APP, "", "");
+        define(SIDECAR, "", SHARED);
+        inventory.resync(Set.of(APP, SIDECAR));
+        requests.forEach(Runnable::run);
+        assertEquals(Readiness.STOPPING, availability().shares().getFirst().readiness());
+    }
+
+    @Test
+    void aLongerPrefixDoesNotEnableTraefik() {
+        start(
+                APP,
+                "",
+                "'Labels':{'warren.share':'traefik.http','traefik.http.a':'b','traefik.enable':'False'}");
+        assertEquals(
+                Map.of("traefik.http.a", "b", "traefik.enable", "false"),
+                shares().descriptions().getFirst().decode().labels());
     }
 
     @Test

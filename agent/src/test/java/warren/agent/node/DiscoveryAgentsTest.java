@@ -7,39 +7,54 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
+import warren.agent.feature.NodeCore;
 import warren.agent.names.ShareMarker;
 import warren.agent.problem.ProblemCode;
+import warren.agent.share.Description;
+import warren.agent.share.DescriptionMessage;
 import warren.agent.share.Descriptions;
 import warren.agent.share.EncodedDescription;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 import warren.control.Explanation;
 import warren.control.NetworkRequest;
+import warren.control.NodeRequest;
 import warren.control.WhyRequest;
 import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 import warren.control.http.UnixHttp;
+import warren.net.IpAddress;
 
 /// Whole agents in memory, of which `proxy` serves discovery. The test plays Docker.
 @ExtendWith(FastCurves.class)
@@ -105,12 +120,14 @@ class DiscoveryAgentsTest {
         pass(2);
     }
 
+    private UnixHttp connect() throws IOException {
+        return new UnixHttp(
+                proxy.runDirectory().resolve("discovery/docker.sock"), Duration.ofMinutes(1));
+    }
+
     /// The sorted names in the API; null while it refuses connections.
     private String listed() throws IOException {
-        try (UnixHttp http =
-                new UnixHttp(
-                        proxy.runDirectory().resolve("discovery/docker.sock"),
-                        Duration.ofMinutes(1))) {
+        try (UnixHttp http = connect()) {
             return JsonMapper.shared()
                     .readTree(http.send("GET", "/containers/json", new byte[0]).body())
                     .valueStream()
@@ -204,7 +221,11 @@ class DiscoveryAgentsTest {
         Files.writeString(
                 file, Files.readString(file, ISO_8859_1).replace("one", "bad"), ISO_8859_1);
         Files.delete(proxy.file("names"));
+        b.daemon().running().components().discovery.own().set(List.of());
         proxy.restart();
+        pass(3);
+        assertNull(listed());
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
         assertNeverListsOtherThan("one");
     }
 
@@ -222,6 +243,100 @@ class DiscoveryAgentsTest {
         pass(2);
         assertEquals("new", listed());
         assertFalse(reports(ProblemCode.DISCOVERY_INCOMPLETE));
+    }
+
+    @Test
+    void aChangeOfHealthReachesASubscriberAndSurvivesARestart() throws IOException {
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        try (UnixHttp http = connect()) {
+            var events =
+                    new BufferedReader(
+                            new InputStreamReader(
+                                    http.send("GET", "/events", new byte[0]).body(), ISO_8859_1));
+            events.readLine();
+            share(b, Descriptions.of(1, "one", WEB), Readiness.STARTING);
+            assertTrue(events.readLine().contains("health_status: starting"));
+        }
+        b.restart();
+        pass(5);
+        assertEquals("starting", c.daemon().call(Routes.CONTAINERS).getLast().readiness());
+    }
+
+    /// The health of a container is unknown while its agent is stopped.
+    @ParameterizedTest
+    @CsvSource({"example.com:5000/shop:2, two", "redis:1, one two"})
+    void aContainerWithoutAnAgentYieldsOnlyToItsOwnService(String image, String expected)
+            throws IOException {
+        Description two = Descriptions.of(2, "two", WEB).decode();
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        share(
+                c,
+                EncodedDescription.of(
+                        new Description(
+                                        two.id(),
+                                        true,
+                                        "two",
+                                        image,
+                                        two.share(),
+                                        two.ports(),
+                                        two.labels(),
+                                        two.variables())
+                                .encode()),
+                Readiness.READY);
+        NodeId stopped = b.daemon().running().components().core.self();
+        b.kill();
+        pass(60);
+        assertTrue(proxy.daemon().running().components().core.map().get().carriesTraffic(stopped));
+        assertEquals(expected, listed());
+    }
+
+    @Test
+    void aForgottenNodeGetsNoDescription() throws IOException {
+        EncodedDescription description = Descriptions.of(1, "one", Map.of());
+        share(b, description, Readiness.READY);
+        NodeCore asking = c.daemon().running().components().core;
+        IpAddress owner = IpAddress.parse(b.daemon().status().node().address());
+        List<DescriptionMessage> pieces = new ArrayList<>();
+        asking.socket()
+                .subscribe(
+                        (_, bytes) ->
+                                Stream.ofNullable(DescriptionMessage.parse(bytes))
+                                        .forEach(pieces::add));
+        byte[] request =
+                new DescriptionMessage.Request(description.shortId(), description.hash(), 0)
+                        .encode();
+        asking.socket().send(owner, request);
+        c.daemon().running().components().joins.server.close();
+        asking.gossip().stop();
+        pass(20);
+        assertEquals(1, pieces.size());
+        b.daemon().call(Routes.FORGET, new NodeRequest("c"));
+        pass(2);
+        asking.socket().send(owner, request);
+        pass(2);
+        assertEquals(1, pieces.size());
+    }
+
+    /// Pages travel separately, so a marker that moved could be missing for a while.
+    @Test
+    void aNewStateTakesThePageOfTheOldOne() throws IOException {
+        NodeComponents owner = b.daemon().running().components();
+        owner.reconciler.stop();
+        List<NamedAddress> names = new ArrayList<>();
+        IntStream.range(0, 100)
+                .forEach(i -> names.add(new NamedAddress("x".repeat(30) + i, IpAddress.v4(i))));
+        owner.gossip.names().publish(List.copyOf(names));
+        names.subList(0, 5).clear();
+        names.add(new NamedAddress("changed", names.removeLast().address()));
+        owner.gossip.names().publish(names);
+        pass(20);
+        NamePage page =
+                new NodeFiles(StateDirectory.open(b.file("")))
+                        .names().stream()
+                                .filter(it -> it.names().contains(names.getLast()))
+                                .findFirst()
+                                .orElseThrow();
+        assertTrue(page.names().contains(names.get(names.size() - 2)), page.toString());
     }
 
     @Test

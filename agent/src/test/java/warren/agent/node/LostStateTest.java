@@ -105,6 +105,7 @@ class LostStateTest {
         List<String> markers = List.of("docker", "cni", "allow-overlap", "migrating");
         return names().stream()
                 .filter(name -> !name.equals(NodeFiles.BACKUP)) // a directory; see MigrationTest
+                .filter(name -> !name.equals(NodeFiles.DESCRIPTIONS)) // see DiscoveryAgentsTest
                 .flatMap(
                         name ->
                                 Stream.of(Damage.values())
