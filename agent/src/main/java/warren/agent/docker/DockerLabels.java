@@ -14,7 +14,6 @@ import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 import warren.control.Finding;
-import warren.control.text.Printable;
 import warren.control.text.UserText;
 
 /// The labels of a container that are meant for Warren. Immutable.
@@ -46,7 +45,7 @@ record DockerLabels(
                             "container "
                                     + container
                                     + " has the label "
-                                    + printable(unknown)
+                                    + brief(unknown)
                                     + ", which Warren ignores",
                             "correct or remove it; Warren's only container label is "
                                     + ShareLabel.NAME));
@@ -76,13 +75,13 @@ record DockerLabels(
             return ProblemCode.SHARE_EMPTY.of(
                     container
                             + " shares no label or variable, because none starts with "
-                            + printable(share.prefixes()),
+                            + brief(share.prefixes()),
                     "list case-sensitive prefixes, as in warren.share=traefik; if the container needs no labels, use warren.share=warren");
         }
         return null;
     }
 
-    private static String printable(List<String> names) {
-        return Printable.of(UserText.shorten(NameList.of(names, NAMES_SHOWN)));
+    private static String brief(List<String> names) {
+        return UserText.shorten(NameList.of(names, NAMES_SHOWN));
     }
 }
