@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The production default from end to end: two unconfigured nodes on a kernel with WireGuard.
 /// Every `./dev test` runs this under emulation, so further scenarios belong in [KernelNodesTest].
@@ -46,6 +48,8 @@ class KernelOverlayTest {
                 routedBefore,
                 beta.machine().sh(Machine.COUNT_FORWARDED),
                 "packets on the normal path");
+        assertUnusedAddressIsRefused(alpha, beta);
+
         for (WarrenNode node : List.of(alpha, beta)) {
             assertEquals("kernel", node.control().status().node().tunnel());
             assertTrue(node.machine().sh("ip -j link show type wireguard").contains("\"wg0\""));
@@ -56,6 +60,21 @@ class KernelOverlayTest {
         beta.container("db", "10.100.0.4", "ca, cb:80-90");
         alpha.awaitPing("ca", "10.100.0.4");
         assertFalse(beta.reaches("cb", "10.100.0.4"), "the access rule refuses it");
+    }
+
+    /// Without the reset from nftables, the error would be "No route to host".
+    private static void assertUnusedAddressIsRefused(WarrenNode client, WarrenNode owner)
+            throws IOException {
+        IpAddress block =
+                owner.control().status().node().blocks().stream()
+                        .map(IpPrefix::parse)
+                        .filter(it -> !it.isSingle())
+                        .findFirst()
+                        .orElseThrow()
+                        .address();
+        String connect = "</dev/tcp/" + IpAddress.v4((int) block.low() + 9) + "/80";
+        String error = client.inContainer("ca", "env", "LC_ALL=C", "bash", "-c", connect).err();
+        assertTrue(error.contains("Connection refused"), error);
     }
 
     private WarrenNode unconfiguredNode(String name, int host) {
