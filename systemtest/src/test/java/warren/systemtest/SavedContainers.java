@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import warren.agent.container.NameHash;
 import warren.agent.container.Readiness;
-import warren.agent.container.Share;
 import warren.agent.names.ShareMarker;
 import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
@@ -104,12 +103,7 @@ final class SavedContainers {
             if (shared) {
                 names.add(
                         new NamedAddress(
-                                ShareMarker.encode(
-                                        new Share(
-                                                description.shortId(),
-                                                description.hash(),
-                                                Readiness.READY)),
-                                address));
+                                ShareMarker.encode(description.toShare(Readiness.READY)), address));
             }
         }
         return names;

@@ -60,8 +60,8 @@ public final class GrantExchange {
     /// @param from authenticated by the tunnel
     /// @return whether the ruleset may have to change
     public boolean receive(IpAddress from, GrantMessage message) {
-        Member sender = map.get().member(NodeId.of(from));
-        if (!access.isRouted() || sender == null || !sender.address().equals(from)) {
+        Member sender = map.get().memberAt(from);
+        if (!access.isRouted() || sender == null) {
             return false;
         }
         NodeId id = sender.id();

@@ -78,8 +78,8 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
     }
 
     private boolean isMember(IpAddress address) {
-        Member member = address.isV4() ? null : core.map().get().member(NodeId.of(address));
-        return member != null && member.state().isListed() && member.address().equals(address);
+        Member member = core.map().get().memberAt(address);
+        return member != null && member.state().isListed();
     }
 
     private List<SharedContainer> shared() {

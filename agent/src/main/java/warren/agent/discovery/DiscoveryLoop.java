@@ -24,6 +24,7 @@ import warren.agent.share.DescriptionMessage;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.OwnDescriptions;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -175,9 +176,11 @@ final class DiscoveryLoop {
     /// After a start, a dead node is only suspect for a few seconds. Listing its containers
     /// meanwhile would make the proxy send requests to them again.
     private boolean hasSuspects(NetworkMap map) {
-        return served(map, _ -> true)
-                .map(it -> map.member(it.key().node()))
-                .anyMatch(it -> it != null && it.state() == MemberState.SUSPECT);
+        return served(map, it -> isSuspect(map.member(it.key().node()))).findAny().isPresent();
+    }
+
+    private static boolean isSuspect(@Nullable Member member) {
+        return member != null && member.state() == MemberState.SUSPECT;
     }
 
     private void update(NetworkMap map, long nowNanos) {

@@ -52,7 +52,7 @@ record DockerRoutes(Supplier<Listing> listing, Subscribers subscribers, InstantS
     }
 
     /// Closes the connection instead of reading the request's body.
-    private static void refuse(ServerResponse response, int status, String message) {
+    static void refuse(ServerResponse response, int status, String message) {
         JsonServer.send(
                 response,
                 status,
@@ -169,15 +169,12 @@ record DockerRoutes(Supplier<Listing> listing, Subscribers subscribers, InstantS
             String anyId =
                     listing.get().containers().keySet().stream().findFirst().orElse("0".repeat(64));
             write(out, Stream.of(new Listing.Event("start", anyId)).filter(wanted).toList());
+            long limit = eventsPerChange(request);
             while (true) {
                 List<Listing.Event> events = subscription.next();
-                if (events.isEmpty() || events.stream().anyMatch(wanted)) {
-                    write(
-                            out,
-                            events.stream()
-                                    .filter(wanted)
-                                    .limit(eventsPerChange(request))
-                                    .toList());
+                List<Listing.Event> selected = events.stream().filter(wanted).limit(limit).toList();
+                if (events.isEmpty() || !selected.isEmpty()) {
+                    write(out, selected);
                 }
             }
         } catch (InterruptedException | JacksonException | UncheckedIOException e) {

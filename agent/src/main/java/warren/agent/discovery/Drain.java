@@ -5,10 +5,8 @@ import io.helidon.webserver.http.Filter;
 import io.helidon.webserver.http.FilterChain;
 import io.helidon.webserver.http.RoutingRequest;
 import io.helidon.webserver.http.RoutingResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import warren.agent.api.JsonServer;
 import warren.agent.host.Deadlines;
 
 /// Lets clients finish reading before the server stops. Traefik lists the containers and then
@@ -17,9 +15,6 @@ import warren.agent.host.Deadlines;
 final class Drain implements Filter {
     /// Half of the time that the agent has to stop.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    private static final byte[] STOPPING =
-            "{\"message\":\"the agent is stopping\"}".getBytes(StandardCharsets.UTF_8);
 
     private final Duration timeout;
     private volatile boolean draining;
@@ -34,7 +29,7 @@ final class Drain implements Filter {
     public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
         String path = request.path().path();
         if (draining && path.endsWith("/containers/json")) {
-            JsonServer.send(response, 503, STOPPING);
+            DockerRoutes.refuse(response, 503, "the agent is stopping");
         } else if (path.contains("/containers/")) {
             postpone();
             chain.proceed();

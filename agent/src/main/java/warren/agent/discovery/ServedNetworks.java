@@ -3,14 +3,12 @@ package warren.agent.discovery;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import warren.agent.container.NameHash;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
-import warren.cluster.node.ContainerNetwork;
 import warren.control.Finding;
 import warren.net.IpAddress;
 
@@ -32,21 +30,13 @@ record ServedNetworks(List<String> names, NetworkTable table) {
         List<Address> served = new ArrayList<>();
         for (String name : names) {
             for (IpAddress address : owned) {
-                if (name.equals(nameOf(map.cluster().network().around(address)))) {
+                if (name.equals(Names.title(map.cluster().network().around(address), table))) {
                     served.add(new Address(name, address));
                     break;
                 }
             }
         }
         return List.copyOf(served);
-    }
-
-    private @Nullable String nameOf(ContainerNetwork network) {
-        if (network.isCommon()) {
-            return Names.COMMON_NETWORK;
-        }
-        NetworkEntry.Definition named = table.owner(network.number());
-        return named == null ? null : named.name();
     }
 
     List<String> existing() {

@@ -103,12 +103,12 @@ final class DockerInventory {
     }
 
     /// The names of the endpoints with these keys, where known.
-    Map<String, ContainerNames> names(Set<String> keys) {
+    Map<String, ContainerNames> names(Set<String> keys, DockerShares shares) {
         if (loading.stream().noneMatch(inspecting::contains)) {
             loading.clear();
         }
         DockerNames snapshot = new DockerNames(containers.values(), keys);
-        DockerShares shares = shares(keys);
+        Map<String, Availability> before = unknown.isEmpty() ? Map.of() : published.get();
         Map<String, ContainerNames> names = new HashMap<>();
         containers.forEach(
                 (id, container) -> {
@@ -119,7 +119,7 @@ final class DockerInventory {
                                             new Availability(
                                                     container.state().isHealthy(),
                                                     readiness(id, container),
-                                                    sharesAt(key, shares)));
+                                                    sharesAt(key, shares, before)));
                     // A container that is also on a bridge keeps its stored names until the other
                     // containers on that bridge have been inspected.
                     if (!loading.contains(id) || own.size() == container.endpoints().size()) {
@@ -138,15 +138,13 @@ final class DockerInventory {
     }
 
     /// After a start of the agent, a sidecar stays shared while it waits for its inspection.
-    private List<Share> sharesAt(String key, DockerShares shares) {
+    private List<Share> sharesAt(
+            String key, DockerShares shares, Map<String, Availability> before) {
         Stream<Share> waiting =
-                unknown.isEmpty()
-                        ? Stream.empty()
-                        : published.get().getOrDefault(key, Availability.READY).shares().stream()
-                                .filter(
-                                        share ->
-                                                unknown.stream()
-                                                        .anyMatch(id -> id.startsWith(share.id())));
+                before.getOrDefault(key, Availability.READY).shares().stream()
+                        .filter(
+                                share ->
+                                        unknown.stream().anyMatch(id -> id.startsWith(share.id())));
         return Stream.concat(shares.at(key).stream(), waiting)
                 .sorted(Comparator.comparing(Share::id))
                 .toList();

@@ -74,7 +74,7 @@ final class DockerShares {
         EncodedDescription description = container.labels().description();
         if (description != null && !keys.isEmpty()) {
             descriptions.add(description);
-            Share share = new Share(description.shortId(), description.hash(), readiness);
+            Share share = description.toShare(readiness);
             keys.forEach(key -> byEndpoint.computeIfAbsent(key, _ -> new ArrayList<>()).add(share));
         }
     }

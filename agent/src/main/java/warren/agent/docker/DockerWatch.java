@@ -203,10 +203,10 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     /// @return whether every address belongs to a known container
     private boolean publishNames() throws IOException {
         Set<String> held = held(attachments);
-        Map<String, ContainerNames> names = inventory.names(held);
+        shares = inventory.shares(held);
+        Map<String, ContainerNames> names = inventory.names(held, shares);
         ruleSources = inventory.ruleSources();
         running = inventory.running();
-        shares = inventory.shares(held);
         descriptions.set(shares.descriptions()); // before other nodes learn of them
         attachments.setNames(names);
         return names.size() == held.size();

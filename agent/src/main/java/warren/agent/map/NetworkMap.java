@@ -94,6 +94,12 @@ public final class NetworkMap {
         return index.byId.get(id);
     }
 
+    /// The other node that has this address inside the tunnel, in any state; null if there is none.
+    public @Nullable Member memberAt(IpAddress address) {
+        Member member = address.isV4() ? null : member(NodeId.of(address));
+        return member != null && member.address().equals(address) ? member : null;
+    }
+
     /// Another node's name, or its ID if it is unknown.
     public String name(NodeId id) {
         Member member = member(id);

@@ -11,7 +11,6 @@ import warren.agent.container.Container;
 import warren.agent.container.Readiness;
 import warren.agent.device.Device;
 import warren.agent.map.NetworkMap;
-import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
@@ -116,7 +115,8 @@ final class ContainerList {
     private ContainerDetail entry(
             String name, NodeRecord node, IpAddress address, String state, Readiness readiness) {
         String network =
-                networkNames.computeIfAbsent(map.cluster().network().around(address), this::name);
+                networkNames.computeIfAbsent(
+                        map.cluster().network().around(address), it -> Names.title(it, networks));
         var container =
                 new ClusterContainer(
                         name,
@@ -126,13 +126,5 @@ final class ContainerList {
                         address.toString(),
                         state);
         return new ContainerDetail(container, state.equals(UNKNOWN) ? UNKNOWN : readiness.label());
-    }
-
-    String name(ContainerNetwork network) {
-        if (network.isCommon()) {
-            return Names.COMMON_NETWORK;
-        }
-        NetworkEntry.Definition named = networks.owner(network.number());
-        return named == null ? network.toString() : named.name();
     }
 }

@@ -26,6 +26,8 @@ import warren.agent.member.GossipLoop;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -174,7 +176,15 @@ public final class Names implements AutoCloseable, Feature {
 
     /// `warren`, the name of a named network, or the subnet of another isolated one.
     public String title(ContainerNetwork network) {
-        return new ContainerList(map.get(), gossip.networks().table()).name(network);
+        return title(network, gossip.networks().table());
+    }
+
+    public static String title(ContainerNetwork network, NetworkTable networks) {
+        if (network.isCommon()) {
+            return COMMON_NETWORK;
+        }
+        NetworkEntry.Definition named = networks.owner(network.number());
+        return named == null ? network.toString() : named.name();
     }
 
     public List<ContainerDetail> containers() {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.NameHash;
+import warren.agent.container.Readiness;
 import warren.agent.container.Share;
 
 /// A valid [Description] as bytes, which need far less memory than its strings. Immutable.
@@ -63,6 +64,11 @@ public final class EncodedDescription {
 
     public String shortId() {
         return id.substring(0, Share.ID_LENGTH);
+    }
+
+    /// What gossip says about the container while it is in this state.
+    public Share toShare(Readiness readiness) {
+        return new Share(shortId(), hash, readiness);
     }
 
     /// Whether the container has a health check.

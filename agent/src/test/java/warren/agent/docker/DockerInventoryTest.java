@@ -41,7 +41,7 @@ class DockerInventoryTest {
     }
 
     private Map<String, ContainerNames> names() {
-        return inventory.names(Set.of(A, B));
+        return inventory.names(Set.of(A, B), inventory.shares(Set.of(A, B)));
     }
 
     @Test

@@ -62,7 +62,7 @@ class SharedInventoryTest {
     }
 
     private Availability availability() {
-        return inventory.names(Set.of(KEY)).get(KEY).availability();
+        return inventory.names(Set.of(KEY), shares()).get(KEY).availability();
     }
 
     private Readiness after(String action, String signal) {

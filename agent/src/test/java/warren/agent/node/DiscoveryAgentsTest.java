@@ -33,7 +33,6 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Readiness;
-import warren.agent.container.Share;
 import warren.agent.feature.NodeCore;
 import warren.agent.names.ShareMarker;
 import warren.agent.problem.ProblemCode;
@@ -101,7 +100,7 @@ class DiscoveryAgentsTest {
                 new Availability(
                         readiness != Readiness.UNHEALTHY,
                         readiness,
-                        List.of(new Share(description.shortId(), description.hash(), readiness)));
+                        List.of(description.toShare(readiness)));
         node.daemon()
                 .running()
                 .components()
@@ -357,11 +356,7 @@ class DiscoveryAgentsTest {
                 .publish(
                         List.of(
                                 new NamedAddress(
-                                        ShareMarker.encode(
-                                                new Share(
-                                                        description.shortId(),
-                                                        description.hash(),
-                                                        Readiness.READY)),
+                                        ShareMarker.encode(description.toShare(Readiness.READY)),
                                         c.container())));
         pass(2);
         assertEquals("", listed());
