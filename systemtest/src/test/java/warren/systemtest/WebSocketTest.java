@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -36,6 +37,9 @@ import warren.lab.WarrenNode;
 @Scenario
 final class WebSocketTest {
     private static final String RELAYED = "websocket, relayed by entry";
+
+    /// Does not match a random block such as `10.100.127.0/26`, or a counter such as `127.5 KiB`.
+    private static final Pattern LOOPBACK_ENDPOINT = Pattern.compile(" 127(\\.\\d+){3}:");
 
     @AutoClose private static Lan internet;
     @AutoClose private static Office office;
@@ -95,7 +99,8 @@ final class WebSocketTest {
         Paths.await(blocked, "member", RELAYED);
         Paths.await(member, "blocked", "relayed by entry");
         List.of(entry, member, blocked).forEach(WarrenNode::awaitHealthy);
-        assertFalse(blocked.warren("peers").orFail().out().contains("127."));
+        String peers = blocked.warren("peers").orFail().out();
+        assertFalse(LOOPBACK_ENDPOINT.matcher(peers).find(), peers);
         assertFalse(blocked.warren("ping", "entry").orFail().out().contains(" at 127."));
         assertFalse(blocked.machine().sh("nft list ruleset").contains("wr_probe_in"));
         member.warren("doctor").orFail();
