@@ -365,7 +365,7 @@
       <properties>
         <test.excludedGroups/>
         <groups>soak,scalable</groups>
-        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50</test.profileArgs>
+        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999</test.profileArgs>
       </properties>
     </profile>
     <profile>

@@ -176,10 +176,15 @@ final class AntiEntropy {
 
     /// Adds a node's state and record. The record may say that the node leaves.
     private void addNode(NodeId id, List<byte[]> updates) {
-        MemberEntry entry = id.equals(self.id) ? self : roster.get(id);
+        MemberEntry entry = entry(id);
         if (entry != null) {
             updates.add(GossipUpdate.node(entry));
         }
+    }
+
+    /// The entry of any node in any state, this one included.
+    private @Nullable MemberEntry entry(NodeId id) {
+        return id.equals(self.id) ? self : roster.get(id);
     }
 
     /// @return false if one side sees the node dead and the other alive
@@ -228,14 +233,16 @@ final class AntiEntropy {
 
     /// Handles a node that the peer still lists but that is FORGOTTEN here. We tell the peer that
     /// the node is forgotten, unless the peer's entry shows that the node has come back.
+    ///
+    /// @return false if the peer sees the node alive, as after a partition
     private boolean compareForgotten(
             MemberEntry from, MemberEntry known, Entry theirs, Differences found, long nowNanos) {
         int bySequence = Long.compareUnsigned(known.record.sequence(), theirs.sequence());
         if (bySequence == 0 && known.record.tag() == theirs.tag()) {
-            applyState(from, theirs, nowNanos);
-            if (known.state == MemberState.FORGOTTEN) {
-                found.states.add(GossipUpdate.state(known, self.id));
+            if (theirs.state() == MemberState.ALIVE && theirs.incarnation() == known.incarnation) {
+                return false;
             }
+            mergeState(from, theirs, found, nowNanos);
         } else if (bySequence > 0) {
             found.nodes.add(known.id);
         } else {
@@ -254,7 +261,7 @@ final class AntiEntropy {
     /// newer, adds it to the states to send back.
     private void mergeState(MemberEntry from, Entry theirs, Differences found, long nowNanos) {
         applyState(from, theirs, nowNanos);
-        MemberEntry mine = tree.get(theirs.id());
+        MemberEntry mine = entry(theirs.id());
         if (mine != null && isNewer(mine, theirs)) {
             found.states.add(GossipUpdate.state(mine, self.id));
         }
@@ -272,11 +279,11 @@ final class AntiEntropy {
     }
 
     /// Whether the peer should learn our view of a node: we know a later incarnation, or the
-    /// incarnations are equal and only we consider the node dead.
+    /// incarnations are equal and only we consider the node dead or forgotten.
     private static boolean isNewer(MemberEntry mine, Entry theirs) {
         return mine.incarnation != theirs.incarnation()
                 ? mine.incarnation > theirs.incarnation()
-                : mine.state == MemberState.DEAD && theirs.state() != MemberState.DEAD;
+                : mine.state.hasDied() && mine.state != theirs.state();
     }
 
     private void schedule(long atNanos) {

@@ -18,8 +18,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
 
 /// The failure detector: probes one peer of the ring each second, first directly and then
-/// indirectly, through other peers. Probes dead nodes too, at a low rate. Confined to the gossip
-/// loop.
+/// indirectly, through other peers. Confined to the gossip loop.
 final class FailureDetector {
     /// If a peer answers only indirect probes, it may have evicted this node. A join exchange
     /// reveals that, so we request one after two such probes in a row, and then after every fourth.
@@ -62,7 +61,6 @@ final class FailureDetector {
 
     void start(long nowNanos) {
         timers.at(nowNanos + random.nextLong(GossipLayout.PROBE_INTERVAL), this::tick);
-        timers.at(nowNanos + random.nextLong(GossipLayout.DEAD_PROBE_INTERVAL), this::probeDead);
     }
 
     /// Sends a ping without waiting for the answer, to open the path and to exchange updates.
@@ -232,20 +230,5 @@ final class FailureDetector {
     /// Whether the node was evicted, or dropped, since we probed it.
     private boolean isGone(MemberEntry target) {
         return roster.get(target.id) != target;
-    }
-
-    /// Probes one dead node. The more nodes there are, the less often each of them does so.
-    private void probeDead(long nowNanos, long lateNanos) {
-        if (table.isLeaving()) {
-            return;
-        }
-        double share = Math.max(1.0, (double) roster.present() / GossipLayout.RING_PEERS);
-        long jitter = random.nextLong(GossipLayout.DEAD_PROBE_INTERVAL);
-        long interval = (GossipLayout.DEAD_PROBE_INTERVAL + jitter) / 2 + jitter / 2;
-        timers.at(nowNanos + (long) (interval * share), this::probeDead);
-        MemberEntry dead = roster.any(MemberState.DEAD, random);
-        if (dead != null) {
-            ping(dead);
-        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -134,12 +135,20 @@ public final class Gossip {
         }
     }
 
-    /// Restores the member list from disk after a restart. Nodes that left or were forgotten keep
-    /// that state. All other nodes start as unheard (suspect, with incarnation 0), whatever their
-    /// saved state was.
+    /// Like [#restore(List, Map, long)], if it is unknown how long nodes have been absent.
     public void restore(List<KnownNode> nodes, long nowNanos) {
+        restore(nodes, Map.of(), nowNanos);
+    }
+
+    /// Restores the member list from disk after a restart. Nodes that were dead, had left or were
+    /// forgotten keep that state. The others start as unheard (suspect, with incarnation 0).
+    ///
+    /// @param absentFor how long the nodes that keep their state had been in it
+    public void restore(List<KnownNode> nodes, Map<NodeId, Duration> absentFor, long nowNanos) {
         timers.begin(nowNanos);
-        parts.memberImport.restore(nodes, nowNanos);
+        for (KnownNode node : nodes) {
+            parts.table.restore(node, absentFor.get(node.record().id()), nowNanos);
+        }
         parts.names.restored(nowNanos);
     }
 
@@ -196,6 +205,26 @@ public final class Gossip {
         timers.begin(nowNanos);
         MemberEntry entry = roster.get(id);
         return entry != null && parts.table.markForgotten(entry, nowNanos);
+    }
+
+    /// Notes that a node's agent has answered a path probe, outside the tunnel. That does not prove
+    /// the tunnel, so a dead node is only pinged.
+    public void probeAnswered(NodeId id, long nowNanos) {
+        timers.begin(nowNanos);
+        MemberEntry entry = roster.get(id);
+        if (entry != null) {
+            parts.deadProbes.probeAnswered(entry, nowNanos);
+        }
+    }
+
+    /// Notes that the tunnel has received packets from a node, which then does not expire even if
+    /// its agent is stopped. Call it every few seconds for each dead ephemeral node that sends.
+    public void tunnelReceived(NodeId id, long nowNanos) {
+        timers.begin(nowNanos);
+        MemberEntry entry = roster.get(id);
+        if (entry != null) {
+            parts.expiry.tunnelReceived(entry, nowNanos);
+        }
     }
 
     /// The secrets held, newest first, with the signed rotations that introduced them.
@@ -300,7 +329,14 @@ public final class Gossip {
     /// two, so that the update spreads, and then stops.
     public void leave(long nowNanos) {
         timers.begin(nowNanos);
-        parts.table.publish(NodeRecord.sign(self.record.content().farewell(), identity, cluster));
+        parts.table.publish(
+                NodeRecord.signWithOptionalFields(
+                        self.record.content().farewell(),
+                        null,
+                        null,
+                        self.record.forgetAfter(),
+                        identity,
+                        cluster));
         for (MemberEntry entry : roster.ring()) {
             parts.context.sender().sendWithUpdates(entry, GossipLayout.GOSSIP, 0, new WireWriter());
         }

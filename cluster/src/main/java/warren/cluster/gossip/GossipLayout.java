@@ -189,5 +189,19 @@ final class GossipLayout {
     /// longer, and so missed the removal, must rejoin anyway.
     static final long TOMBSTONE = 3 * 24 * 3600 * SECOND;
 
+    /// The same for an ephemeral node. Thousands of those may come and go in three days.
+    static final long EPHEMERAL_TOMBSTONE = 3600 * SECOND;
+
+    /// The age of a restored tombstone whose age was not saved. Its node must not seem to have left
+    /// just now.
+    static final long ASSUMED_TOMBSTONE_AGE = 2 * 3600 * SECOND;
+
+    /// Above this many tombstones, the oldest are dropped early.
+    static final int MAX_TOMBSTONES = 1024;
+
+    /// How long even surplus tombstones are kept. A node that dropped a tombstone before the
+    /// removal had spread would learn the dead node again from its peers.
+    static final long MIN_TOMBSTONE = 600 * SECOND;
+
     private GossipLayout() {}
 }

@@ -27,12 +27,19 @@ final class GossipParts {
         public void appeared(MemberEntry entry) {
             initialSync.schedule(entry);
         }
+
+        @Override
+        public void died(MemberEntry entry) {
+            expiry.died(entry);
+        }
     }
 
     final GossipContext context;
     final MemberTable table;
     final GossipRounds rounds;
     final FailureDetector detector;
+    final DeadProbes deadProbes;
+    final EphemeralExpiry expiry;
     final RollCalls rollCalls;
     final AntiEntropy antiEntropy;
     final NameExchange names;
@@ -56,12 +63,14 @@ final class GossipParts {
         this.table = new MemberTable(context, verifier, watcher);
         this.rounds = new GossipRounds(context, nowNanos);
         this.detector = new FailureDetector(context, table);
+        this.deadProbes = new DeadProbes(context, table, detector);
+        this.expiry = new EphemeralExpiry(context, table, detector);
         this.rollCalls = new RollCalls(context, table);
         this.antiEntropy = new AntiEntropy(context, table, rollCalls, watcher);
         this.names = new NameExchange(context, identity, verifier, antiEntropy, watcher);
         this.networks = new NetworkExchange(context);
         this.initialSync = new InitialSync(context, detector, antiEntropy);
-        this.recovery = new Recovery(context, table);
+        this.recovery = new Recovery(context, table, deadProbes);
         this.memberImport = new MemberImport(context, table, rollCalls, detector);
         this.secrets = new Secrets(context, table, memberImport, held);
         this.receiver = new GossipReceiver(this, new UpdateHandler(this, verifier));
@@ -69,6 +78,8 @@ final class GossipParts {
 
     void start(long nowNanos) {
         detector.start(nowNanos);
+        deadProbes.start(nowNanos);
+        new Tombstones(context, table).start(nowNanos);
         antiEntropy.start(nowNanos);
         recovery.start(nowNanos);
         secrets.startAnnouncing(nowNanos);

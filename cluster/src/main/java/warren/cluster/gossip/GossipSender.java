@@ -44,10 +44,11 @@ final class GossipSender {
 
     /// Sends a datagram with updates appended to `body`. A receiver that is suspect, dead or
     /// forgotten here gets our view of its state, so that it can refute. Rumours are appended
-    /// unless the receiver has gone silent, which would waste their limited retransmissions.
+    /// unless the receiver is dead or has gone silent, which would waste their limited
+    /// retransmissions.
     void sendWithUpdates(MemberEntry to, int type, int number, WireWriter body) {
         addView(to, body);
-        if (!to.hasGoneSilent()) {
+        if (to.isPresent() && !to.hasGoneSilent()) {
             addRumours(body);
         }
         send(to, type, number, body);

@@ -57,7 +57,7 @@ final class MemberEntry {
 
     /// Whether the node may be alive, and so belongs on the ring.
     boolean isPresent() {
-        return state == MemberState.ALIVE || state == MemberState.SUSPECT;
+        return state.isPresent();
     }
 
     /// Whether the node was heard before and does not answer now, so that rumours sent to it may be

@@ -45,7 +45,7 @@ final class MemberImport {
                 }
                 continue;
             }
-            contradicted += (node.state() == MemberState.DEAD && isAliveHere(node)) ? 1 : 0;
+            contradicted += (node.state().hasDied() && isAliveHere(node)) ? 1 : 0;
             table.learn(
                     accusesLiveNode(node) ? KnownNode.unheard(node.record()) : node,
                     self.id,
@@ -62,8 +62,7 @@ final class MemberImport {
     /// prove that the node is reachable again, even if the exchange brings a newer record.
     private @Nullable MemberEntry wouldRevive(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
-        boolean running = node.state() == MemberState.ALIVE || node.state() == MemberState.SUSPECT;
-        return running && known != null && hasFailed(known) ? known : null;
+        return node.state().isPresent() && known != null && hasFailed(known) ? known : null;
     }
 
     /// Whether the other side of a join exchange reports a failure of this node, or of a node that
@@ -75,24 +74,18 @@ final class MemberImport {
             return node.state() != MemberState.ALIVE;
         }
         return isAliveHere(node)
-                && (node.state() == MemberState.SUSPECT || node.state() == MemberState.DEAD);
+                && node.state() != MemberState.ALIVE
+                && node.state() != MemberState.LEFT;
     }
 
     /// A suspect with incarnation 0 has merely not been heard yet.
     private static boolean hasFailed(MemberEntry entry) {
-        return entry.state == MemberState.DEAD
+        return entry.state.hasDied()
                 || (entry.state == MemberState.SUSPECT && entry.incarnation > 0);
     }
 
     private boolean isAliveHere(KnownNode node) {
         MemberEntry known = roster.get(node.record().id());
         return known != null && known.state == MemberState.ALIVE;
-    }
-
-    /// Adds the nodes from our own disk.
-    void restore(List<KnownNode> nodes, long nowNanos) {
-        for (KnownNode node : nodes) {
-            table.restore(node, nowNanos);
-        }
     }
 }

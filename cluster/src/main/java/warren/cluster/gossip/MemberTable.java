@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,8 @@ import warren.cluster.node.RecordJudge.Offer;
 /// dead here counts as one more suspicion, and the node becomes FORGOTTEN when the suspicion runs
 /// out. A node has left if it signed a record that announces its departure; only a newer record of
 /// its own brings it back.
+///
+/// The only exception to the rule that a node raises its own incarnation is [#postponeExpiry].
 final class MemberTable {
     /// Notified of changes to the table synchronously, during the call that makes the change.
     interface Watcher {
@@ -47,6 +50,9 @@ final class MemberTable {
 
         /// A node is now alive that was unknown, dead or forgotten before, or that had left.
         void appeared(MemberEntry entry);
+
+        /// A node has died, or is dead and has a record that is new here.
+        void died(MemberEntry entry);
     }
 
     private final ClusterId cluster;
@@ -139,7 +145,9 @@ final class MemberTable {
             return;
         }
         MemberEntry entry = roster.get(record.id());
-        if (entry == null && !watcher.admits(record.id())) {
+        // Tombstones are not learned from peers, or nodes would keep handing them back to each
+        // other.
+        if (entry == null && !(node.state().isListed() && watcher.admits(record.id()))) {
             return;
         }
         boolean taken = verify(entry, record) == Offer.TAKEN;
@@ -156,26 +164,29 @@ final class MemberTable {
         }
     }
 
-    /// Restores a node from our own disk. A node that left or was forgotten is kept for another
-    /// three days.
-    void restore(KnownNode node, long nowNanos) {
+    /// Restores a node from our own disk. A node that may be alive becomes an unheard suspect. Any
+    /// other node keeps its state, so that dead nodes do not crowd live ones out of the ring.
+    ///
+    /// @param absentFor how long the node had been in its state; null if that is unknown
+    void restore(KnownNode node, @Nullable Duration absentFor, long nowNanos) {
         NodeRecord record = node.record();
-        if (node.state().isListed()) {
+        if (node.state().isPresent()) {
             learn(KnownNode.unheard(record), self.id, false, nowNanos);
         } else if (!record.id().equals(self.id)
                 && roster.get(record.id()) == null
                 && watcher.admits(record.id())
                 && verifier.isGenuine(record)
                 && makeRoom()) {
+            long assumedNanos = node.state().isListed() ? 0 : GossipLayout.ASSUMED_TOMBSTONE_AGE;
+            long sinceNanos = nowNanos - (absentFor == null ? assumedNanos : absentFor.toNanos());
             MemberEntry entry =
-                    new MemberEntry(
-                            record,
-                            node.state(),
-                            node.incarnation(),
-                            // the time of removal is not saved: assume long ago
-                            nowNanos - GossipLayout.TOMBSTONE);
-            roster.add(entry);
-            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> dropTombstone(entry, now));
+                    new MemberEntry(record, node.state(), node.incarnation(), sinceNanos);
+            if (node.state().isListed()) {
+                insert(entry);
+            } else {
+                roster.add(entry);
+                outbox.on(new GossipEvent.RecordChanged(record));
+            }
         }
     }
 
@@ -194,7 +205,7 @@ final class MemberTable {
 
     /// Applies what a node says of another.
     ///
-    /// @return whether the claim refers to a record that is not known here
+    /// @return whether the claim refers to a record that is needed here
     boolean apply(GossipUpdate.State claim, long nowNanos) {
         if (claim.about().equals(self.id)) {
             applyToSelf(claim.sequence(), claim.state(), claim.incarnation(), nowNanos);
@@ -202,7 +213,7 @@ final class MemberTable {
         }
         MemberEntry entry = roster.get(claim.about());
         if (entry == null) {
-            return true;
+            return claim.state().isListed();
         }
         apply(entry, claim.sequence(), claim.state(), claim.incarnation(), claim.by(), nowNanos);
         return claim.sequence() > entry.record.sequence();
@@ -238,8 +249,7 @@ final class MemberTable {
                 if (entry.state != MemberState.DEAD) {
                     suspect(entry, claimed, by, nowNanos);
                 } else if (claimed > entry.incarnation) {
-                    entry.incarnation = claimed;
-                    tree.changed(entry.id);
+                    diedAgain(entry, claimed, nowNanos);
                 }
             }
             case FORGOTTEN -> applyForgotten(entry, claimed, by, nowNanos);
@@ -249,10 +259,34 @@ final class MemberTable {
         }
     }
 
+    /// Applies a later incarnation of a dead node. A permanent node was alive in between. For an
+    /// ephemeral node, a member has probably postponed the expiry, which all others must learn.
+    private void diedAgain(MemberEntry entry, int claimed, long nowNanos) {
+        entry.incarnation = claimed;
+        tree.changed(entry.id);
+        if (entry.record.isEphemeral()) {
+            spreadUnlessStorm(entry);
+        } else {
+            entry.sinceNanos = nowNanos;
+        }
+    }
+
+    /// Raises the incarnation of a dead ephemeral node whose tunnel still works. Every member then
+    /// restarts the node's timeout. A member that has already forgotten the node lists it again,
+    /// and that member's FORGOTTEN rumour is outdated. Older releases follow the same transitions.
+    void postponeExpiry(MemberEntry entry, long nowNanos) {
+        if (entry.incarnation < GossipLayout.MAX_INCARNATION) {
+            diedAgain(entry, entry.incarnation + 1, nowNanos);
+        }
+    }
+
     private void applyForgotten(MemberEntry entry, int claimed, NodeId by, long nowNanos) {
         if (entry.isPresent()) {
             suspect(entry, claimed, by, nowNanos);
-            if (entry.suspicion != null && claimed == entry.incarnation) {
+            // An ephemeral node may have expired only on the far side of a partition.
+            if (entry.suspicion != null
+                    && claimed == entry.incarnation
+                    && !entry.record.isEphemeral()) {
                 entry.suspicion.forgotten = true;
             }
         } else if (claimed >= entry.incarnation) {
@@ -409,32 +443,33 @@ final class MemberTable {
         return verifier.isGenuine(record) ? Offer.TAKEN : Offer.BAD_SIGNATURE;
     }
 
-    /// If the table is full, drops the node that has been dead longest. So nodes that a hostile
-    /// member forged, which never answer, cannot displace real ones.
+    /// If the table is full, drops a departed node. So nodes that a hostile member forged, which
+    /// never answer, cannot displace real ones.
     private boolean makeRoom() {
         if (roster.size() < verifier.most()) {
             return true;
         }
-        MemberEntry oldest = null;
-        for (MemberEntry entry : roster.all()) {
-            if (!entry.isPresent()
-                    && (oldest == null || entry.sinceNanos - oldest.sinceNanos < 0)) {
-                oldest = entry;
-            }
+        MemberEntry dropped = Tombstones.firstToDrop(roster.all());
+        if (dropped != null) {
+            drop(dropped);
         }
-        if (oldest != null) {
-            forget(oldest);
-        }
-        return oldest != null;
+        return dropped != null;
     }
 
-    private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
-        MemberState state = node.state().isListed() ? node.state() : MemberState.SUSPECT;
-        MemberEntry entry = new MemberEntry(node.record(), state, node.incarnation(), nowNanos);
+    private void insert(MemberEntry entry) {
         roster.add(entry);
         tree.changed(entry.id);
         outbox.on(new GossipEvent.RecordChanged(entry.record));
         outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
+        if (entry.state == MemberState.DEAD) {
+            watcher.died(entry);
+        }
+    }
+
+    private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
+        MemberState state = node.state();
+        MemberEntry entry = new MemberEntry(node.record(), state, node.incarnation(), nowNanos);
+        insert(entry);
         if (state == MemberState.ALIVE) {
             watcher.appeared(entry);
         }
@@ -443,7 +478,6 @@ final class MemberTable {
             if (node.incarnation() > 0) {
                 suspicion.accuse(by);
             }
-            suspicion.forgotten = node.state() == MemberState.FORGOTTEN;
         }
         if (forward && node.incarnation() > 0) {
             spreadRecord(entry);
@@ -459,6 +493,10 @@ final class MemberTable {
         if (entry.record.content().leaving()) {
             transition(entry, MemberState.LEFT, nowNanos);
         } else {
+            if (entry.state == MemberState.DEAD) { // it was running when it signed the record
+                entry.sinceNanos = nowNanos;
+                watcher.died(entry);
+            }
             boolean stays = entry.state == node.state(); // forgotten again, after a restart
             if (!entry.state.isListed() && !stays) { // it has come back
                 transition(entry, MemberState.SUSPECT, nowNanos);
@@ -486,23 +524,16 @@ final class MemberTable {
         if (next == MemberState.ALIVE && last != MemberState.SUSPECT) {
             watcher.appeared(entry);
         }
-        if (!next.isListed()) {
-            timers.at(nowNanos + GossipLayout.TOMBSTONE, (now, _) -> dropTombstone(entry, now));
+        if (next == MemberState.DEAD) {
+            watcher.died(entry);
         }
     }
 
-    /// Drops a node that left or was forgotten, unless it has come back.
-    private void dropTombstone(MemberEntry entry, long nowNanos) {
-        if (!entry.state.isListed()
-                && roster.get(entry.id) == entry
-                && nowNanos - entry.sinceNanos >= GossipLayout.TOMBSTONE) {
-            forget(entry);
-        }
-    }
-
-    private void forget(MemberEntry entry) {
+    /// Removes a node that is not present from the table.
+    void drop(MemberEntry entry) {
         roster.remove(entry);
         rumours.drop(entry);
+        entry.forgetKeys();
         tree.changed(entry.id);
         outbox.on(new GossipEvent.Forgotten(entry.id));
     }
@@ -512,8 +543,7 @@ final class MemberTable {
         MemberEntry entry = roster.get(id);
         if (entry != null) {
             clearSuspicion(entry);
-            forget(entry);
-            entry.forgetKeys();
+            drop(entry);
         }
     }
 

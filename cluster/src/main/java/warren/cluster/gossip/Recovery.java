@@ -17,12 +17,14 @@ final class Recovery {
     private final Timers timers;
     private final RandomGenerator random;
     private final Outbox outbox;
+    private final DeadProbes deadProbes;
     private boolean hasHeard;
     private long heardNanos;
     private boolean alone;
     private long aloneSinceNanos;
 
-    Recovery(GossipContext context, MemberTable table) {
+    Recovery(GossipContext context, MemberTable table, DeadProbes deadProbes) {
+        this.deadProbes = deadProbes;
         this.table = table;
         this.roster = context.roster();
         this.timers = context.timers();
@@ -73,7 +75,7 @@ final class Recovery {
     private void requestRecovery() {
         MemberEntry lost = alone ? roster.any(MemberState.ALIVE, random) : null;
         if (lost == null) {
-            lost = roster.any(MemberState.DEAD, random);
+            lost = deadProbes.recoveryTarget();
         }
         if (lost == null && alone) {
             lost = roster.any(MemberState.SUSPECT, random);

@@ -62,7 +62,7 @@ final class Roster {
         }
         counts[entry.state.code()]--;
         Arrays.fill(table, null);
-        for (MemberEntry left : entries) { // rare: three days after a node has left
+        for (MemberEntry left : entries) { // once per departed node
             table[slot(left.id)] = left;
         }
         ring = null;

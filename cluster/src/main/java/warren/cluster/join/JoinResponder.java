@@ -345,7 +345,7 @@ public final class JoinResponder implements AutoCloseable {
                 held = node;
             }
         }
-        if (held == null && known.size() > RecordJudge.MAX_RECORDS) {
+        if (held == null && isFull(known)) {
             deny(Denial.FULL, 0, steps);
         } else if (held != null && !held.record().identity().equals(record.identity())) {
             deny(Denial.ADDRESS_TAKEN, 0, steps);
@@ -362,6 +362,12 @@ public final class JoinResponder implements AutoCloseable {
                             new KnownNode(record, MemberState.ALIVE, incarnation),
                             Objects.requireNonNull(proved).tag()));
         }
+    }
+
+    /// Only nodes that may be alive count: the member table drops any other to make room.
+    private static boolean isFull(List<KnownNode> known) {
+        return known.stream().filter(node -> node.state().isPresent()).count()
+                > RecordJudge.MAX_RECORDS;
     }
 
     private NodeRecord own(List<KnownNode> known) {

@@ -12,4 +12,10 @@ public record Member(
     public NodeId id() {
         return record.id();
     }
+
+    /// Whether the node is ephemeral and does not answer. Such nodes are expected to vanish, so
+    /// their absence is not a problem and delays nothing.
+    public boolean isAbsentEphemeral() {
+        return record.isEphemeral() && (state == MemberState.SUSPECT || state == MemberState.DEAD);
+    }
 }

@@ -3,6 +3,7 @@ package warren.cluster.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public final class NodeRecord implements ParsedRecord {
     private final @Nullable String version;
     private final @Nullable PublicKey nextKey;
     private final @Nullable WebSocketUrl entryPoint;
+    private final @Nullable Duration forgetAfter;
     private final int tag;
 
     NodeRecord(
@@ -40,7 +42,8 @@ public final class NodeRecord implements ParsedRecord {
             Set<Capability> capabilities,
             @Nullable String version,
             @Nullable PublicKey nextKey,
-            @Nullable WebSocketUrl entryPoint) {
+            @Nullable WebSocketUrl entryPoint,
+            @Nullable Duration forgetAfter) {
         this.bytes = bytes;
         this.identity = identity;
         this.agreementKey = agreementKey;
@@ -49,6 +52,7 @@ public final class NodeRecord implements ParsedRecord {
         this.version = version;
         this.nextKey = nextKey;
         this.entryPoint = entryPoint;
+        this.forgetAfter = forgetAfter;
         this.tag = new WireReader(LabelledHash.of(4, "warren record tag", bytes)).u32();
     }
 
@@ -67,7 +71,8 @@ public final class NodeRecord implements ParsedRecord {
             Set<Capability> capabilities,
             Identity identity,
             ClusterId cluster) {
-        return sign(content, capabilities, ReleaseVersion.CURRENT, null, null, identity, cluster);
+        return sign(
+                content, capabilities, ReleaseVersion.CURRENT, null, null, null, identity, cluster);
     }
 
     /// Like [#signWithEntryPoint], for a node that is not an entry point.
@@ -79,12 +84,24 @@ public final class NodeRecord implements ParsedRecord {
         return signWithEntryPoint(content, nextKey, null, identity, cluster);
     }
 
-    /// Signs `content` together with the node's next WireGuard key and its entry point URL. If the
-    /// record would be too long, the URL is omitted first, and then the next key.
+    /// Like [#signWithOptionalFields], for a permanent node.
     public static NodeRecord signWithEntryPoint(
             NodeContent content,
             @Nullable PublicKey nextKey,
             @Nullable WebSocketUrl entryPoint,
+            Identity identity,
+            ClusterId cluster) {
+        return signWithOptionalFields(content, nextKey, entryPoint, null, identity, cluster);
+    }
+
+    /// Signs `content` together with the node's next WireGuard key, its entry point URL and its
+    /// timeout as an ephemeral node. If the record would be too long, the URL is omitted first,
+    /// then the next key, and the timeout last of all.
+    public static NodeRecord signWithOptionalFields(
+            NodeContent content,
+            @Nullable PublicKey nextKey,
+            @Nullable WebSocketUrl entryPoint,
+            @Nullable Duration forgetAfter,
             Identity identity,
             ClusterId cluster) {
         return sign(
@@ -93,6 +110,7 @@ public final class NodeRecord implements ParsedRecord {
                 ReleaseVersion.CURRENT,
                 nextKey,
                 RecordBudget.entryPoint(content, entryPoint),
+                forgetAfter,
                 identity,
                 cluster);
     }
@@ -103,6 +121,7 @@ public final class NodeRecord implements ParsedRecord {
             @Nullable String version,
             @Nullable PublicKey nextKey,
             @Nullable WebSocketUrl url,
+            @Nullable Duration forgetAfter,
             Identity identity,
             ClusterId cluster) {
         byte[] body =
@@ -113,16 +132,25 @@ public final class NodeRecord implements ParsedRecord {
                         .put(NodeRecordCodec.releaseFields(capabilities, version))
                         .put(nextKey == null ? new byte[0] : NodeRecordCodec.nextKeyField(nextKey))
                         .put(url == null ? new byte[0] : NodeRecordCodec.entryPointField(url))
+                        .put(
+                                forgetAfter == null
+                                        ? new byte[0]
+                                        : NodeRecordCodec.forgetAfterField(forgetAfter))
                         .toBytes();
         if (body.length + IdentityKey.SIGNATURE_LENGTH > MAX_LENGTH) {
             if (nextKey != null) {
-                return sign(content, capabilities, version, null, null, identity, cluster);
+                return sign(
+                        content, capabilities, version, null, null, forgetAfter, identity, cluster);
             }
             if (version != null) {
-                return sign(content, capabilities, null, null, null, identity, cluster);
+                return sign(
+                        content, capabilities, null, null, null, forgetAfter, identity, cluster);
             }
             if (!capabilities.isEmpty()) {
-                return sign(content, Set.of(), null, null, null, identity, cluster);
+                return sign(content, Set.of(), null, null, null, forgetAfter, identity, cluster);
+            }
+            if (forgetAfter != null) {
+                return sign(content, Set.of(), null, null, null, null, identity, cluster);
             }
             throw new IllegalArgumentException(
                     "the node record would be too long: too many claims, or host"
@@ -139,7 +167,8 @@ public final class NodeRecord implements ParsedRecord {
                 capabilities,
                 version,
                 nextKey,
-                url);
+                url,
+                forgetAfter);
     }
 
     /// Reads a record without checking its signature. The bytes are copied.
@@ -195,6 +224,16 @@ public final class NodeRecord implements ParsedRecord {
     /// Where the node accepts WebSocket connections; null if it is not an entry point.
     public @Nullable WebSocketUrl entryPoint() {
         return entryPoint;
+    }
+
+    /// How long the node may be unreachable before the cluster forgets it; null if the node is
+    /// permanent.
+    public @Nullable Duration forgetAfter() {
+        return forgetAfter;
+    }
+
+    public boolean isEphemeral() {
+        return forgetAfter != null;
     }
 
     public String name() {

@@ -3,6 +3,7 @@ package warren.cluster.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,6 +57,10 @@ public final class NodeRecordCodec {
     private static final int RELEASE = 24;
     private static final int NEXT_KEY = 25;
     private static final int ENTRY_POINT = 26;
+    private static final int FORGET_AFTER = 27;
+
+    /// The tag, the length and the seconds (32 bits) of an ephemeral node's timeout.
+    static final int FORGET_AFTER_LENGTH = 1 + 2 + 4;
 
     static final int AGREEMENT_KEY_LENGTH = 32;
     private static final int HEADER_LENGTH = 1 + IdentityKey.LENGTH + AGREEMENT_KEY_LENGTH + 8;
@@ -126,9 +131,19 @@ public final class NodeRecordCodec {
         return new WireWriter().field(NEXT_KEY, key.toBytes()).toBytes();
     }
 
-    /// The last field of an entry point's record.
+    /// The field that follows [#nextKeyField] in an entry point's record.
     static byte[] entryPointField(WebSocketUrl url) {
         return new WireWriter().field(ENTRY_POINT, url.toString().getBytes(US_ASCII)).toBytes();
+    }
+
+    /// The last field of an ephemeral node's record.
+    static byte[] forgetAfterField(Duration timeout) {
+        long seconds = timeout.toSeconds();
+        if (seconds < 1 || seconds > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("not a timeout of an ephemeral node: " + timeout);
+        }
+        byte[] value = new WireWriter().u32((int) seconds).toBytes();
+        return new WireWriter().field(FORGET_AFTER, value).toBytes();
     }
 
     static ParsedRecord parse(byte[] bytes) {
@@ -167,7 +182,8 @@ public final class NodeRecordCodec {
                         fields.capabilities,
                         fields.version,
                         fields.nextKey,
-                        fields.entryPoint);
+                        fields.entryPoint,
+                        fields.forgetAfter);
     }
 
     private static byte[] claims(List<Claim> claims, boolean tentative) {
@@ -201,6 +217,7 @@ public final class NodeRecordCodec {
         private @Nullable String version;
         private @Nullable PublicKey nextKey;
         private @Nullable WebSocketUrl entryPoint;
+        private @Nullable Duration forgetAfter;
 
         void read(int tag, WireReader in) {
             switch (tag) {
@@ -226,6 +243,7 @@ public final class NodeRecordCodec {
                     nextKey = value.length == X25519.LENGTH ? new PublicKey(value) : null;
                 }
                 case ENTRY_POINT -> entryPoint = url(in);
+                case FORGET_AFTER -> forgetAfter = timeout(in);
                 default -> {
                     return; // a field of a later version
                 }
@@ -264,6 +282,14 @@ public final class NodeRecordCodec {
             } catch (IllegalArgumentException _) {
                 return null;
             }
+        }
+
+        /// Reads an ephemeral node's timeout. An invalid field leaves the node permanent, as it is
+        /// for releases that do not know the field.
+        private static @Nullable Duration timeout(WireReader in) {
+            WireReader value = new WireReader(in.take(in.remaining()));
+            int seconds = value.u32();
+            return value.isDone() && seconds > 0 ? Duration.ofSeconds(seconds) : null;
         }
 
         private static @Nullable PublicKey key(WireReader in) {

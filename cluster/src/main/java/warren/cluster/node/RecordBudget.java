@@ -18,9 +18,11 @@ public final class RecordBudget {
             "detach containers with fixed addresses, remove a trusted subnet, or set fewer"
                     + " or shorter names with `warren endpoint --set`";
 
-    private static final int RELEASE_LENGTH =
+    /// The room that is reserved for the version, the capabilities and an ephemeral node's timeout.
+    private static final int RESERVED_LENGTH =
             NodeRecordCodec.releaseFields(EnumSet.allOf(Capability.class), ReleaseVersion.CURRENT)
-                    .length;
+                            .length
+                    + NodeRecordCodec.FORGET_AFTER_LENGTH;
 
     private RecordBudget() {}
 
@@ -33,7 +35,7 @@ public final class RecordBudget {
                     grown.withClaims(
                             List.of(new Claim(OverlayNetwork.DEFAULT.prefix(), Claim.MAX_LAMPORT)));
         }
-        return Math.max(0, NodeRecordCodec.length(grown) + RELEASE_LENGTH - NodeRecord.MAX_LENGTH);
+        return Math.max(0, NodeRecordCodec.length(grown) + RESERVED_LENGTH - NodeRecord.MAX_LENGTH);
     }
 
     /// Whether the record has room for the next key.
@@ -53,7 +55,7 @@ public final class RecordBudget {
     private static int roomAfterNextKey(NodeContent content) {
         return NodeRecord.MAX_LENGTH
                 - NodeRecordCodec.length(content)
-                - RELEASE_LENGTH
+                - RESERVED_LENGTH
                 - NodeRecordCodec.nextKeyField(content.wireguardKey()).length;
     }
 

@@ -12,7 +12,8 @@ import warren.cluster.node.NodeId;
 
 /// Decides when this node rotates the cluster secret. Reads no clock. Not thread-safe.
 ///
-/// Once the secret is old enough and all members are reachable, nodes take turns in the order of
+/// Once the secret is old enough and all permanent members are reachable, nodes take turns in the
+/// order of
 /// their IDs. The first rotation resets the age everywhere, which cancels the later turns. So nodes
 /// need not know each other's settings or clocks. If two turns coincide, [Epochs#choose] keeps one
 /// of the two secrets.
@@ -73,7 +74,10 @@ public final class SecretSchedule {
             tag = newest;
             adoptedNanos = nowNanos;
         }
-        List<Member> listed = members.stream().filter(it -> it.state().isListed()).toList();
+        List<Member> listed =
+                members.stream()
+                        .filter(it -> it.state().isListed() && !it.isAbsentEphemeral())
+                        .toList();
         // A dead or missing member restarts the wait. A suspect member only pauses it: suspicions
         // are frequent in a large cluster, so restarts could postpone the rotation indefinitely.
         if (!missing.isEmpty() || listed.stream().anyMatch(it -> it.state() == MemberState.DEAD)) {

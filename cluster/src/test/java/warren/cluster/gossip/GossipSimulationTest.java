@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -265,8 +266,11 @@ final class GossipSimulationTest {
         assertEquals(MemberState.DEAD, missing.stateOf(dead));
         cluster.connect((_, _) -> true);
         awaitForgotten(cluster, dead, 40);
-        cluster.boot().join(cluster.nodes().getFirst());
-        awaitForgotten(cluster, dead, 20);
+        MemoryNode joiner = cluster.boot();
+        joiner.join(cluster.nodes().getFirst());
+        assertNull(joiner.stateOf(dead), "a tombstone must not come back as a suspect");
+        cluster.run(20 * SECOND);
+        assertNull(joiner.stateOf(dead));
     }
 
     private static void awaitForgotten(MemoryCluster cluster, MemoryNode dead, int seconds) {

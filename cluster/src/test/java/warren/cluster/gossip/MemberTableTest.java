@@ -95,6 +95,11 @@ final class MemberTableTest {
         public void appeared(MemberEntry entry) {
             // there is no initial sync
         }
+
+        @Override
+        public void died(MemberEntry entry) {
+            // no node is ephemeral
+        }
     }
 
     private static final class Silent implements Gossip.Outbox {

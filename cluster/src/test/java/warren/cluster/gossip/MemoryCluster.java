@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -55,6 +56,7 @@ public final class MemoryCluster {
     private final MemoryTrace trace = new MemoryTrace();
     private long nowNanos = 7 * SECOND;
     private long scheduled;
+    private int added;
     private long sent;
     private long sentBytes;
     private final long[] bytesByType = new long[16];
@@ -162,6 +164,23 @@ public final class MemoryCluster {
         return node;
     }
 
+    /// A new ephemeral node that has joined at `member`, with that member's newest secret.
+    MemoryNode joinEphemeral(MemoryNode member, Duration forgetAfter) {
+        MemoryNode node = add(verifier);
+        node.forgetAfter(forgetAfter);
+        node.holdSecret(member.gossip().epochs().getFirst());
+        node.start();
+        node.join(member);
+        return node;
+    }
+
+    /// Destroys a machine. [#allAgree()] is meaningless afterwards.
+    void destroy(MemoryNode node) {
+        node.lose();
+        nodes.remove(node);
+        byAddress.remove(node.address());
+    }
+
     /// A new node that verifies every signature itself, whatever [#verifies] says.
     public MemoryNode bootStranger() {
         MemoryNode node = add(new RecordJudge(Nodes.CLUSTER));
@@ -198,8 +217,7 @@ public final class MemoryCluster {
     }
 
     private MemoryNode add(RecordJudge by) {
-        int index = nodes.size();
-        MemoryNode node = new MemoryNode(this, index, Identity.generate(random), by);
+        MemoryNode node = new MemoryNode(this, added++, Identity.generate(random), by);
         nodes.add(node);
         byAddress.put(node.address(), node);
         // no node has noticed yet that it stopped, or is gone

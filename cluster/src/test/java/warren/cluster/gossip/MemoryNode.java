@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;
@@ -54,6 +55,7 @@ public final class MemoryNode {
     private final MemoryTunnel tunnel;
     private final List<GossipEvent> events = new ArrayList<>();
     private @Nullable Gossip gossip;
+    private @Nullable Duration forgetAfter;
     private boolean powered = true;
     private long sequence;
     private boolean recovers = true;
@@ -144,6 +146,19 @@ public final class MemoryNode {
 
     public int recoveries() {
         return recoveries;
+    }
+
+    /// Makes the node ephemeral. Call it before [#start].
+    void forgetAfter(Duration timeout) {
+        forgetAfter = timeout;
+    }
+
+    /// Notes a packet from another node's tunnel, as an agent does when it reads the counters.
+    void tunnelReceived(MemoryNode from) {
+        if (gossip != null && from.forgetAfter != null) {
+            gossip.tunnelReceived(from.id(), cluster.now());
+            settle();
+        }
     }
 
     /// Whether it acts on [GossipEvent.RecoveryDue].
@@ -332,10 +347,7 @@ public final class MemoryNode {
     public void claim(Claim... claims) {
         sequence++;
         gossip().publish(
-                        NodeRecord.sign(
-                                Nodes.content(name(), sequence, claims).withEpochs(tags()),
-                                identity,
-                                Nodes.CLUSTER),
+                        sign(Nodes.content(name(), sequence, claims).withEpochs(tags())),
                         cluster.now());
         settle();
     }
@@ -437,8 +449,14 @@ public final class MemoryNode {
     }
 
     private NodeRecord record(long number) {
-        NodeContent content = Nodes.content(name(), number).withEpochs(tags());
-        return NodeRecord.sign(content, capabilities, identity, Nodes.CLUSTER);
+        return sign(Nodes.content(name(), number).withEpochs(tags()));
+    }
+
+    private NodeRecord sign(NodeContent content) {
+        return forgetAfter == null
+                ? NodeRecord.sign(content, capabilities, identity, Nodes.CLUSTER)
+                : NodeRecord.signWithOptionalFields(
+                        content, null, null, forgetAfter, identity, Nodes.CLUSTER);
     }
 
     private List<Integer> tags() {

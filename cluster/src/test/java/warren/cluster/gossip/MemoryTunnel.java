@@ -198,6 +198,7 @@ final class MemoryTunnel {
         }
         handshakes++;
         establish(from, peer, session);
+        node.tunnelReceived(from);
     }
 
     private void establish(MemoryNode with, Peer peer, Session session) {
@@ -235,7 +236,11 @@ final class MemoryTunnel {
         }
         if (payload.length > 0) {
             node.receive(from, payload);
+            if (!node.isRunning()) { // the kernel reports the closed port
+                transport(from, peer, session, KEEPALIVE);
+            }
         }
+        node.tunnelReceived(from);
     }
 
     private Peer peer(MemoryNode other) {

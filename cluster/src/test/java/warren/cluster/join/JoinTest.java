@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
@@ -168,6 +170,22 @@ final class JoinTest {
                 assertInstanceOf(
                         JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
         assertEquals(RecordJudge.MAX_RECORDS + 1, joined.nodes().size());
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = MemberState.class,
+            names = {"DEAD", "LEFT", "FORGOTTEN"})
+    void departedMembersDoNotFillTheCluster(MemberState state) {
+        NodeRecord departed = Nodes.record(Nodes.identity(77), "gone", 1);
+        while (known.size() < RecordJudge.MAX_RECORDS) {
+            known.add(new KnownNode(departed, MemberState.ALIVE, 1));
+        }
+        known.add(new KnownNode(departed, state, 1));
+        assertInstanceOf(JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
+
+        known.set(known.size() - 1, new KnownNode(departed, MemberState.SUSPECT, 1));
+        assertEquals(JoinFailure.FULL, failure(run(initiator(SECRET), responder())));
     }
 
     /// Otherwise an evicted node could pass on secrets in a member's name.
