@@ -1,6 +1,10 @@
 #cloud-config
 # Installs Warren on Debian or Ubuntu and joins a cluster. Replace INVITATION,
 # PACKAGE_URL and PACKAGE_SHA256. See "Add nodes unattended" in docs/cluster.md.
+#
+# For an autoscaling group or spot instances, append --ephemeral to the last line. The cluster then
+# forgets a VM ten minutes after it has vanished, and frees its addresses. Create the invitation
+# on a permanent node, for example with `warren invite --uses 1000 --ttl 90d`.
 packages:
   - curl
 

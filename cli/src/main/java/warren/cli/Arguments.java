@@ -91,6 +91,10 @@ final class Arguments {
                         + "d, such as 15m or 2h");
     }
 
+    List<String> operands() {
+        return List.copyOf(operands);
+    }
+
     String operand(int index) {
         return operands.get(index);
     }
@@ -133,7 +137,9 @@ final class Arguments {
         if (operands.size() < required.size()) {
             throw new UsageException("missing " + required.get(operands.size()));
         }
-        if (operands.size() > subcommand.operands().size()) {
+        boolean repeatable =
+                subcommand.operands().stream().anyMatch(operand -> operand.contains("..."));
+        if (!repeatable && operands.size() > subcommand.operands().size()) {
             throw new UsageException(
                     "too many arguments: "
                             + subcommand.name()

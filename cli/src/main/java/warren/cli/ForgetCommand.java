@@ -2,29 +2,70 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import warren.control.Durations;
+import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.api.ForgetRequest;
+import warren.control.api.Routes;
 
-/// `warren forget`: removes a dead node from the lists of all nodes.
+/// `warren forget`: removes dead nodes from the lists of all nodes.
 final class ForgetCommand {
+    private static final Option DEAD_FOR =
+            Option.valued(
+                    "--dead-for",
+                    "DURATION",
+                    "forget all nodes that have been dead this long, such as 1d");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "forget",
-                    "remove a dead node and release its addresses; it can rejoin",
-                    List.of("NODE"),
-                    List.of(Option.JSON),
+                    "remove dead nodes and release their addresses; they can rejoin",
+                    List.of("[NODE...]"),
+                    List.of(DEAD_FOR, Option.JSON),
                     ForgetCommand::run);
 
     private ForgetCommand() {}
 
-    private static int run(Arguments arguments, Console console) throws IOException {
-        NodeRef forgotten = console.client().forget(new NodeRequest(arguments.operand(0)));
+    private static int run(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        List<String> nodes = arguments.operands();
+        if (nodes.isEmpty() != arguments.has(DEAD_FOR)) {
+            throw new UsageException(
+                    nodes.isEmpty()
+                            ? "missing NODE or --dead-for DURATION"
+                            : "give either NODE or --dead-for, not both");
+        }
+        if (nodes.size() == 1) { // scripts expect one object, and older agents have this route
+            NodeRef forgotten = console.client().forget(new NodeRequest(nodes.getFirst()));
+            console.out()
+                    .println(arguments.has(Option.JSON) ? forgotten.jsonText() : text(forgotten));
+            return Exit.DONE;
+        }
+        Long seconds =
+                nodes.isEmpty()
+                        ? (Long)
+                                arguments
+                                        .duration(DEAD_FOR, Duration.ZERO, Durations.MAX)
+                                        .toSeconds()
+                        : null;
+        List<NodeRef> forgotten =
+                console.agent().call(Routes.FORGET_MANY, new ForgetRequest(nodes, seconds));
         if (arguments.has(Option.JSON)) {
-            console.out().println(forgotten.jsonText());
+            console.out().println(Message.jsonText(forgotten));
+        } else if (forgotten.isEmpty()) {
+            console.out()
+                    .println(
+                            "No node has been dead that long, except any whose tunnel still carries traffic.");
         } else {
-            console.out().println("forgot " + forgotten.name() + " (" + forgotten.id() + ")");
+            forgotten.forEach(node -> console.out().println(text(node)));
         }
         return Exit.DONE;
+    }
+
+    private static String text(NodeRef node) {
+        return "forgot " + node.name() + " (" + node.id() + ")";
     }
 }

@@ -6,11 +6,16 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
+import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
+import warren.control.api.AgentClient;
+import warren.control.api.EphemeralJoinRequest;
+import warren.control.api.Routes;
 
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
 /// stdin or a file: every user of the machine can read arguments.
@@ -26,6 +31,15 @@ final class JoinCommand {
                     "DURATION",
                     "keep trying this long, such as 10m, if no member answers");
 
+    private static final Option EPHEMERAL =
+            Option.flag("--ephemeral", "let the cluster forget this node if it stays unreachable");
+
+    private static final Option FORGET_AFTER =
+            Option.valued(
+                    "--forget-after",
+                    "DURATION",
+                    "how long an ephemeral node may be unreachable (default: 10m)");
+
     /// Members accept one attempt per address in this time.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
@@ -39,6 +53,8 @@ final class JoinCommand {
                             Option.ENDPOINT,
                             VIA,
                             WAIT,
+                            EPHEMERAL,
+                            FORGET_AFTER,
                             Option.ALLOW_OVERLAP,
                             Option.JSON),
                     JoinCommand::run);
@@ -48,6 +64,7 @@ final class JoinCommand {
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
         Duration wait = arguments.duration(WAIT, Duration.ZERO, InviteRequest.MAX_TTL);
+        Duration forgetAfter = forgetAfter(arguments);
         String source = arguments.operand(0);
         if (TokenSource.looksLikeToken(source)) {
             console.printError(
@@ -67,7 +84,7 @@ final class JoinCommand {
         Membership membership;
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
-            membership = join(request, wait, console);
+            membership = join(request, forgetAfter, wait, console);
         }
         if (arguments.has(Option.JSON)) {
             console.out().println(membership.jsonText());
@@ -85,14 +102,31 @@ final class JoinCommand {
         return Exit.DONE;
     }
 
+    /// Null for a permanent node.
+    private static @Nullable Duration forgetAfter(Arguments arguments) throws UsageException {
+        if (arguments.has(EPHEMERAL)) {
+            return arguments.duration(
+                    FORGET_AFTER,
+                    EphemeralJoinRequest.DEFAULT_TIMEOUT,
+                    EphemeralJoinRequest.MAX_TIMEOUT);
+        }
+        if (arguments.has(FORGET_AFTER)) {
+            throw new UsageException("--forget-after needs --ephemeral");
+        }
+        return null;
+    }
+
     /// Retries temporary failures until `wait` has passed, and reports each new reason once.
-    private static Membership join(JoinRequest request, Duration wait, Console console)
+    private static Membership join(
+            JoinRequest request, @Nullable Duration forgetAfter, Duration wait, Console console)
             throws IOException {
         long deadline = System.nanoTime() + wait.toNanos();
         String reported = "";
         while (true) {
             try {
-                return console.client().join(request);
+                return forgetAfter == null
+                        ? console.client().join(request)
+                        : joinAsEphemeral(request, forgetAfter, console);
             } catch (RefusedException e) {
                 long left = deadline - System.nanoTime();
                 if (!e.problem().retryable() || left <= 0) {
@@ -105,6 +139,24 @@ final class JoinCommand {
                 }
                 sleep(Math.min(left, RETRY_PAUSE.toNanos()));
             }
+        }
+    }
+
+    private static Membership joinAsEphemeral(
+            JoinRequest request, Duration forgetAfter, Console console) throws IOException {
+        try {
+            return console.agent()
+                    .call(
+                            Routes.JOIN_EPHEMERAL,
+                            new EphemeralJoinRequest(request, forgetAfter.toSeconds()));
+        } catch (RefusedException e) {
+            if (!AgentClient.isUnknownRoute(e)) {
+                throw e;
+            }
+            throw new RefusedException(
+                    new Problem(
+                            "the running agent is too old for --ephemeral, so this node has not joined",
+                            "restart it with `systemctl restart warren`"));
         }
     }
 

@@ -32,7 +32,7 @@ final class PeersCommand {
 
     private static void print(List<PeerDetail> peers, boolean json, PrintStream out) {
         if (json) {
-            out.println(Message.jsonText(peers.stream().map(PeerDetail::peer).toList()));
+            out.println(Message.jsonText(peers));
         } else {
             PeersText.print(peers, out);
         }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import warren.control.PeerStatus;
 import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
+import warren.websocket.Loopback;
 
 /// Formats `warren peers` as text.
 final class PeersText {
@@ -40,7 +41,7 @@ final class PeersText {
             table.add(
                     peer.name(),
                     peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),
-                    peer.state(),
+                    detail.ephemeral() ? peer.state() + " (ephemeral)" : peer.state(),
                     peer.path(),
                     endpoint == null ? "-" : endpoint,
                     Quantity.age(peer.lastHandshakeSeconds()),
@@ -61,8 +62,14 @@ final class PeersText {
         return version == null ? "unknown" : version;
     }
 
-    /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead.
+    /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead. The
+    /// tunnel
+    /// keeps that endpoint while the path is down.
     static @Nullable String shownEndpoint(PathInfo path, @Nullable String endpoint) {
-        return path.kind() == PathInfo.Kind.WEBSOCKET ? null : endpoint;
+        boolean loopback =
+                endpoint != null
+                        && endpoint.startsWith("127.")
+                        && endpoint.endsWith(":" + Loopback.PORT);
+        return loopback || path.kind() == PathInfo.Kind.WEBSOCKET ? null : endpoint;
     }
 }

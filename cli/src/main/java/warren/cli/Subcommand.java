@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param name the word after `warren`
 /// @param summary one line for the list of commands
 /// @param operands the arguments besides options, in order, as shown in the usage; required unless
-///     in brackets
+///     in brackets. The last is repeatable if it has `...`
 /// @param options the options that it accepts
 /// @param action runs the command
 record Subcommand(

@@ -176,7 +176,8 @@ final class SecretCommandsTest {
                         List.of(),
                         List.of());
         var entryPoint = new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT);
-        return new PeerDetail(peer, path.equals("websocket") ? entryPoint : null).jsonText();
+        return new PeerDetail(peer, path.equals("websocket") ? entryPoint : null, false, null)
+                .jsonText();
     }
 
     private static String row(String from, String to, String path, boolean down) {

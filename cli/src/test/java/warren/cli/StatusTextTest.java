@@ -143,7 +143,9 @@ final class StatusTextTest {
                 printed(
                         out ->
                                 PeersText.print(
-                                        peers.stream().map(it -> new PeerDetail(it, null)).toList(),
+                                        peers.stream()
+                                                .map(it -> new PeerDetail(it, null, false, null))
+                                                .toList(),
                                         out)));
         assertEquals(
                 "No peers: this is the only node in the cluster.\n",

@@ -25,6 +25,11 @@ final class UdpProbeSocket implements ProbeSocket {
 
     private static final int MAX_PAYLOAD = 65_507;
 
+    /// A probe to a dead host on the link occupies the send buffer for three seconds, until ARP
+    /// gives up. The default buffer holds about 270 probes, after which those to live peers are
+    /// lost.
+    private static final int SEND_BUFFER = 4 << 20;
+
     private final UdpPort port;
     private final EventFd closeEvent;
     private final SendBatch out = new SendBatch(Arena.ofAuto(), 1);
@@ -39,6 +44,10 @@ final class UdpProbeSocket implements ProbeSocket {
         UdpPort port = UdpPort.open(0);
         try {
             port.keepWhole(HOPS);
+            int _ = port.v4().sendBuffer(SEND_BUFFER);
+            if (port.v6().isPresent()) {
+                int _ = port.v6().get().sendBuffer(SEND_BUFFER);
+            }
             UdpProbeSocket socket = new UdpProbeSocket(port, EventFd.open());
             Thread.ofPlatform().name("probe-rx").daemon(true).start(() -> socket.receive(receiver));
             return socket;

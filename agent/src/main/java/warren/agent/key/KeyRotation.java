@@ -247,7 +247,8 @@ public final class KeyRotation {
                         gossip.view(),
                         contacts,
                         peer -> confirmed.test(peer, keys),
-                        host.instant());
+                        host.instant(),
+                        host.nanoTime());
         long waitedNanos = host.nanoTime() - announced.announcedNanos;
         if (blocker != null && waitedNanos < reason.timeout.toNanos()) {
             String limit =

@@ -6,8 +6,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -62,6 +65,7 @@ public final class GossipLoop implements KeyPublisher {
     // Owned by the loop.
     private final Gossip gossip;
     private final RecordStore records;
+    private final AbsencesFile absences;
     private final PendingPeers pending;
     private final NameReplica names;
     private final SecretReplica secrets;
@@ -104,7 +108,8 @@ public final class GossipLoop implements KeyPublisher {
                         host.nanoTime(),
                         host.recordVerifier(node.cluster().id()));
         this.pending = new PendingPeers(node.cluster().id(), files, gossip);
-        this.records = new RecordStore(node, files, gossip, pending);
+        this.absences = new AbsencesFile(files.directory(), gossip::members, host::nanoTime);
+        this.records = new RecordStore(node, files, gossip, pending, absences);
         this.names = new NameReplica(host, loop, gossip, files);
         this.secrets = new SecretReplica(host, loop, gossip, records, this::announceSecrets);
         this.networks = new NetworkReplica(host, loop, gossip, files);
@@ -115,7 +120,7 @@ public final class GossipLoop implements KeyPublisher {
     /// once, by the thread that created this object.
     public void start() throws IOException {
         secrets.restore(files.secrets());
-        gossip.restore(node.others(), host.nanoTime());
+        gossip.restore(node.others(), absences.load(node.others()), host.nanoTime());
         view = new MembersView(records.own(), gossip.members());
         pending.restore();
         networks.restore();
@@ -135,6 +140,7 @@ public final class GossipLoop implements KeyPublisher {
                     () -> {
                         names.save();
                         networks.saveIfChanged();
+                        absences.save();
                         records.saveRecords();
                         socket.close();
                     });
@@ -233,17 +239,33 @@ public final class GossipLoop implements KeyPublisher {
         return peerEpochs;
     }
 
-    /// Removes a dead node from the lists of all nodes.
-    ///
-    /// @return false if the node is not dead
-    public boolean forget(NodeId id) throws IOException {
+    /// Removes dead nodes from the lists of all nodes, and returns those that it has removed.
+    public Set<NodeId> forget(Collection<NodeId> ids) throws IOException {
         return loop.call(
                 () -> {
-                    boolean done =
-                            gossip.forget(id, host.nanoTime())
-                                    || (gossip.member(id) == null && pending.forget(id));
+                    Set<NodeId> forgotten = new HashSet<>();
+                    for (NodeId id : ids) {
+                        if (gossip.forget(id, host.nanoTime())
+                                || (gossip.member(id) == null && pending.forget(id))) {
+                            forgotten.add(id);
+                        }
+                    }
                     publishView();
-                    return done;
+                    return forgotten;
+                });
+    }
+
+    /// See [Gossip#probeAnswered].
+    public void probeAnswered(NodeId id) {
+        loop.offer(() -> gossip.probeAnswered(id, host.nanoTime()));
+    }
+
+    /// See [Gossip#tunnelReceived].
+    public void tunnelReceived(NodeId id) {
+        loop.offer(
+                () -> {
+                    gossip.tunnelReceived(id, host.nanoTime());
+                    reschedule();
                 });
     }
 
@@ -361,6 +383,7 @@ public final class GossipLoop implements KeyPublisher {
         refreshNames();
         names.saveIfDue(nowNanos);
         networks.saveIfChanged();
+        absences.saveIfDue(nowNanos);
         if (records.isDue(nowNanos)) {
             saveDeferred();
         }

@@ -31,6 +31,7 @@ final class RecordStore {
     private final NodeFiles files;
     private final Gossip gossip;
     private final PendingPeers pending;
+    private final AbsencesFile absences;
     private NodeRecord own;
 
     /// The content of `own` before it was trimmed to fit.
@@ -43,7 +44,13 @@ final class RecordStore {
     private boolean secretsUnsaved;
     private long saveAtNanos;
 
-    RecordStore(SavedNode node, NodeFiles files, Gossip gossip, PendingPeers pending) {
+    RecordStore(
+            SavedNode node,
+            NodeFiles files,
+            Gossip gossip,
+            PendingPeers pending,
+            AbsencesFile absences) {
+        this.absences = absences;
         this.pending = pending;
         this.node = node;
         this.files = files;
@@ -102,8 +109,13 @@ final class RecordStore {
         if (newer) {
             NodeContent numbered = content.withSequence(Math.max(own.sequence(), known) + 1);
             NodeRecord next =
-                    NodeRecord.signWithEntryPoint(
-                            numbered, nextKey, url, node.identity(), node.cluster().id());
+                    NodeRecord.signWithOptionalFields(
+                            numbered,
+                            nextKey,
+                            url,
+                            node.settings().forgetAfter(),
+                            node.identity(),
+                            node.cluster().id());
             saveRecords(next);
             own = next;
         }
@@ -111,6 +123,9 @@ final class RecordStore {
         List<String> omitted = new ArrayList<>(RecordBudget.omissions(changed, own));
         if (url == null && wantedEntryPoint != null) {
             omitted.add("WebSocket URL");
+        }
+        if (node.settings().forgetAfter() != null && !own.isEphemeral()) {
+            omitted.add("timeout as an ephemeral node");
         }
         omissions = omitted;
         return newer;
@@ -169,6 +184,7 @@ final class RecordStore {
                 gossip.known().stream()
                         .filter(it -> !it.record().id().equals(record.id()))
                         .toList();
+        absences.saveIfChanged(); // first, or a crash could pair a new death with an old duration
         files.saveRecords(node.cluster(), record, others);
         pending.removeMet();
         recordsUnsaved = false;

@@ -134,7 +134,9 @@ final class Refusals {
                     hasRefused(record)
                             || (member.state() != MemberState.ALIVE
                                     && specificProblem(record) != null);
-            if (mismatch && new SharedAddresses(view, member).successor() == null) {
+            if (mismatch
+                    && !member.isAbsentEphemeral()
+                    && new SharedAddresses(view, member).successor() == null) {
                 mismatched.add(record);
             }
         }

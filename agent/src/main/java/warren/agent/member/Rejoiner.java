@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
@@ -21,6 +22,7 @@ import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -179,12 +181,17 @@ public final class Rejoiner {
     }
 
     private void findPeers(@Nullable NodeRecord target) throws IOException {
-        List<HostPort> seeds = new ArrayList<>(target == null ? seeds() : addresses(target));
+        List<HostPort> seeds =
+                new ArrayList<>(target == null ? seeds(MemberState::isListed) : addresses(target));
         seeds.removeAll(addresses(gossip.view().own()));
         if (seeds.isEmpty()) {
             return;
         }
         Collections.shuffle(seeds, host.random());
+        if (target == null) { // hundreds of dead members must not crowd out the other addresses
+            Set<HostPort> likely = seeds(MemberState::isPresent);
+            seeds.sort(Comparator.comparing(seed -> !likely.contains(seed)));
+        }
         List<HostPort> some = seeds.subList(0, Math.min(MAX_ADDRESSES, seeds.size()));
         joinAt(JoinAddress.tcp(some), target == null ? null : target.id());
     }
@@ -264,9 +271,12 @@ public final class Rejoiner {
         owners.forEach(owner -> refusals.refusedAt(owner.id(), address));
     }
 
-    private Set<HostPort> seeds() {
+    /// The saved seeds, and the addresses of the members in the given states.
+    private Set<HostPort> seeds(Predicate<MemberState> states) {
         Set<HostPort> seeds = new LinkedHashSet<>(node.settings().seeds());
-        gossip.view().listed().forEach(member -> seeds.addAll(addresses(member.record())));
+        gossip.view().members().stream()
+                .filter(member -> states.test(member.state()))
+                .forEach(member -> seeds.addAll(addresses(member.record())));
         return seeds;
     }
 

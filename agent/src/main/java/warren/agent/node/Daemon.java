@@ -29,6 +29,7 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
 import warren.control.Explanation;
@@ -40,6 +41,7 @@ import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
+import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 
@@ -102,6 +104,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.stateLoop = host.loop("state", this::checkState);
         routes.add(Routes.INIT, this::init);
         routes.add(Routes.JOIN, this::join);
+        routes.add(Routes.JOIN_EPHEMERAL, this::joinAsEphemeral);
         routes.add(Routes.LEAVE, this::leave);
         routes.add(Routes.STATUS, _ -> status());
         routes.add(Routes.DOCTOR, _ -> doctor());
@@ -219,14 +222,30 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership join(JoinRequest request) throws IOException {
+        return join(request, null);
+    }
+
+    private Membership joinAsEphemeral(EphemeralJoinRequest request) throws IOException {
+        Duration forgetAfter;
+        try {
+            forgetAfter = NodeSettings.timeout(request.forgetAfterSeconds());
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of(String.valueOf(e.getMessage()), null);
+        }
+        return join(request.join(), forgetAfter);
+    }
+
+    /// @param forgetAfter null for a permanent node
+    private Membership join(JoinRequest request, @Nullable Duration forgetAfter)
+            throws IOException {
         JoinedNode present = joined;
-        if (present != null && present.components().repeatedJoin.run(request)) {
+        if (present != null && present.components().repeatedJoin.run(request, forgetAfter)) {
             return present.membership().withAlreadyMember();
         }
         return createNode(
                 maker -> {
                     try {
-                        return maker.joining(request);
+                        return maker.joining(request, forgetAfter);
                     } catch (IOException e) {
                         joinFailure = joinFailure(e);
                         throw e;

@@ -29,6 +29,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.KeyNotices;
 import warren.agent.peer.PathLoop;
+import warren.agent.peer.SignsOfLife;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FirewallStep;
 import warren.agent.reconcile.Pass;
@@ -94,6 +95,7 @@ final class DataPlane implements Feature {
                         core.socket(),
                         webSockets,
                         notices,
+                        new SignsOfLife(gossip::probeAnswered, gossip::tunnelReceived),
                         this::wake);
         Duration period = config.services().keyRotation().orElse(null);
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);

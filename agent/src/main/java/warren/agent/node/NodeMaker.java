@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -107,18 +108,20 @@ final class NodeMaker {
                 new NodeSettings(name, endpoints(request.endpoints()), List.of(), List.of());
         ClusterDescriptor descriptor =
                 new ClusterDescriptor(cluster, name, network, secret.number());
-        NodeRecord record = keys.sign(content(settings, keys, cluster, secret.tag()), cluster);
+        NodeRecord record =
+                keys.sign(content(settings, keys, cluster, secret.tag()), null, cluster);
         files.saveKeys(keys.identity, keys.tunnelKey, cluster, List.of(secret), settings);
         return new NewNode(keys.node(secret, settings, descriptor, record, List.of()), null);
     }
 
-    NewNode joining(JoinRequest request) throws IOException {
+    /// @param forgetAfter null for a permanent node
+    NewNode joining(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         boolean invited = Invitation.hasPrefix(request.token());
         Credentials credentials = invited ? redeem(request) : fromToken(request);
         files.allowOverlap(request.allowOverlap());
         try {
-            return joining(credentials, settings(request, credentials.seeds.tcp()));
+            return joining(credentials, settings(request, credentials.seeds.tcp(), forgetAfter));
         } catch (JoinDialer.NotJoinedException e) {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
@@ -152,7 +155,7 @@ final class NodeMaker {
         Redeemer redeemer = new Redeemer(host, files.directory(), invitation);
         Keys keys = new Keys(redeemer.identity(), host.random());
         // Reject a bad name or endpoint before it costs a use. Any secret tag will do for that.
-        content(settings(request, invitation.seeds()), keys, invitation.cluster(), 1);
+        content(settings(request, invitation.seeds(), null), keys, invitation.cluster(), 1);
         JoinSeeds seeds = seeds(request, invitation.seeds(), invitation.entryPoint());
         Redeemer.Redeemed redeemed =
                 redeemer.redeem(
@@ -170,16 +173,27 @@ final class NodeMaker {
         return JoinSeeds.of(request.via(), listed, entryPoint, EntryDialing.proxies(config));
     }
 
-    private NodeSettings settings(JoinRequest request, List<HostPort> seeds) throws IOException {
+    private NodeSettings settings(
+            JoinRequest request, List<HostPort> seeds, @Nullable Duration forgetAfter)
+            throws IOException {
         return new NodeSettings(
-                name(request.name()), endpoints(request.endpoints()), seeds, List.of());
+                name(request.name()),
+                endpoints(request.endpoints()),
+                seeds,
+                List.of(),
+                forgetAfter);
     }
 
     private NewNode joining(Credentials credentials, NodeSettings settings) throws IOException {
         ClusterId id = credentials.cluster;
         ClusterSecret secret = credentials.secret;
         Keys keys = keysFor(id);
-        OwnRecord record = new OwnRecord(keys, id, content(settings, keys, id, secret.tag()));
+        OwnRecord record =
+                new OwnRecord(
+                        keys,
+                        id,
+                        content(settings, keys, id, secret.tag()),
+                        settings.forgetAfter());
         files.saveKeys(keys.identity, keys.tunnelKey, id, List.of(secret), settings);
         JoinDialer.Welcome welcome = join(credentials, keys.identity, record);
         ClusterDescriptor cluster = welcome.joined().cluster();
@@ -187,6 +201,8 @@ final class NodeMaker {
         List<KnownNode> others =
                 welcome.joined().nodes().stream()
                         .filter(each -> !each.record().id().equals(self))
+                        // Drops ephemeral tombstones, or new nodes would keep passing them on.
+                        .filter(each -> each.state().isListed() || !each.record().isEphemeral())
                         .toList();
         return new NewNode(keys.node(secret, settings, cluster, record.newest, others), welcome);
     }
@@ -325,15 +341,20 @@ final class NodeMaker {
         private final ClusterId cluster;
         private NodeRecord newest;
 
-        OwnRecord(Keys keys, ClusterId cluster, NodeContent content) {
+        OwnRecord(
+                Keys keys, ClusterId cluster, NodeContent content, @Nullable Duration forgetAfter) {
             this.keys = keys;
             this.cluster = cluster;
-            this.newest = keys.sign(content, cluster);
+            this.newest = keys.sign(content, forgetAfter, cluster);
         }
 
         NodeRecord above(long sequence) {
             if (newest.sequence() <= sequence) {
-                newest = keys.sign(newest.content().withSequence(sequence + 1), cluster);
+                newest =
+                        keys.sign(
+                                newest.content().withSequence(sequence + 1),
+                                newest.forgetAfter(),
+                                cluster);
             }
             return newest;
         }
@@ -355,8 +376,9 @@ final class NodeMaker {
             publicKey = new X25519().publicKey(tunnelKey);
         }
 
-        NodeRecord sign(NodeContent content, ClusterId cluster) {
-            return NodeRecord.sign(content, identity, cluster);
+        NodeRecord sign(NodeContent content, @Nullable Duration forgetAfter, ClusterId cluster) {
+            return NodeRecord.signWithOptionalFields(
+                    content, null, null, forgetAfter, identity, cluster);
         }
 
         SavedNode node(

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -42,11 +43,14 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
 
     /// Returns false if the request is for another cluster, or is a token that leads to no missing
     /// peer.
-    boolean run(JoinRequest request) throws IOException {
+    ///
+    /// @param forgetAfter null without `--ephemeral`
+    boolean run(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
         Target target = target(request.token());
         if (!target.cluster().equals(core.cluster().id())) {
             return false;
         }
+        requireSameTimeout(forgetAfter);
         var proxies = EntryDialing.proxies(core.config());
         JoinSeeds seeds =
                 JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
@@ -127,6 +131,17 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
         }
     }
 
+    private void requireSameTimeout(@Nullable Duration forgetAfter) throws RefusedException {
+        Duration saved = core.settings().current().forgetAfter();
+        if (forgetAfter != null && !forgetAfter.equals(saved)) {
+            throw refused(
+                    saved == null
+                            ? "as a permanent node"
+                            : "with --forget-after " + saved.toSeconds() + "s",
+                    "omit --ephemeral and --forget-after; changing them requires `warren leave` and a new join");
+        }
+    }
+
     private static RefusedException refused(String how, String hint) {
         return Refusal.of("this node has already joined " + how, hint);
     }
@@ -178,8 +193,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
         NodeSettings old = core.settings().current();
         List<HostPort> merged = JoinSeeds.merge(seeds, old.seeds());
         if (!merged.equals(old.seeds())) {
-            core.settings()
-                    .save(new NodeSettings(old.name(), old.endpoints(), merged, old.trusted()));
+            core.settings().save(old.withSeeds(merged));
         }
     }
 }

@@ -26,10 +26,11 @@ record Restart(SavedNode node, long instance) {
         long instance = Instance.draw(host.instant().getEpochSecond(), host.random());
         PublicKey key = new X25519().publicKey(saved.tunnelKey());
         NodeRecord next =
-                NodeRecord.signWithEntryPoint(
+                NodeRecord.signWithOptionalFields(
                         previous.restarted(instance, key, joinPort),
                         null,
                         saved.own().entryPoint(),
+                        saved.settings().forgetAfter(),
                         saved.identity(),
                         saved.cluster().id());
         boolean clockBehind = ClockWatch.isBehind(host, Instance.startedAt(previous.instance()));

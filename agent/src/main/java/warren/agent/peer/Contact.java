@@ -39,6 +39,16 @@ public record Contact(
         return state != null && state.rxBytes() > 0;
     }
 
+    /// Whether packets have arrived in a session since an earlier observation. Handshake messages
+    /// alone do not count: they also arrive if the path works in only one direction.
+    boolean hasReceivedSince(Contact earlier, Instant now) {
+        return state != null
+                && earlier.state != null
+                && hasReceived()
+                && state.rxBytes() != earlier.state.rxBytes()
+                && hasSession(now);
+    }
+
     public boolean hasSession(Instant now) {
         return PeerState.isFresh(lastHandshake, now);
     }

@@ -57,6 +57,7 @@ public final class PathLoop {
     private final ClusterId cluster;
     private final boolean relays;
     private final Runnable onChange;
+    private final SignsOfLife signs;
     private final EndpointNames names;
     private final Map<NodeId, IpAddress> joinAddresses = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Topology> nextTopology = new AtomicReference<>();
@@ -65,6 +66,7 @@ public final class PathLoop {
     private final Prober prober;
     private final Echoes echoes;
     private final PathFinder finder;
+    private final DeadPeerSweep sweep;
     private final RelayRegistrar registrar;
     private final WebSockets webSockets;
     private final KeyNotices notices;
@@ -87,6 +89,7 @@ public final class PathLoop {
             AgentSocket agents,
             WebSockets webSockets,
             KeyNotices notices,
+            SignsOfLife signs,
             Runnable onChange) {
         this.host = host;
         this.loop = host.loop("paths", this::onTimer);
@@ -97,6 +100,8 @@ public final class PathLoop {
         this.prober = new Prober(host.instant(), host.nanoTime());
         this.echoes = new Echoes(host, cluster, agents);
         this.finder = new PathFinder(prober, echoes, this::testEntryPoint, host.nanoTime());
+        this.sweep = new DeadPeerSweep(prober, finder::peer, host.nanoTime());
+        this.signs = signs;
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
@@ -210,12 +215,24 @@ public final class PathLoop {
         finder.observe(states, host.instant(), host.nanoTime());
         Map<NodeId, Contact> observed = new HashMap<>();
         finder.peers().forEach(it -> observed.put(it.id(), it.path().activity().contact()));
+        reportTraffic(observed);
         contacts = Map.copyOf(observed);
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
             sessionsChanged();
         }
         publish();
         findSoon();
+    }
+
+    /// Tells gossip which of the members that it does not hear still have a working tunnel.
+    private void reportTraffic(Map<NodeId, Contact> observed) {
+        for (Peer peer : finder.peers()) {
+            if (!peer.endpoints().alive()
+                    && observed.getOrDefault(peer.id(), Contact.NONE)
+                            .hasReceivedSince(contact(peer.id()), host.instant())) {
+                signs.tunnelReceived().accept(peer.id());
+            }
+        }
     }
 
     /// While another program holds the tunnel's port, probes to that port are ignored. A reply
@@ -231,6 +248,7 @@ public final class PathLoop {
         loop.offer(
                 () -> {
                     finder.applied(map.paths(), host.nanoTime());
+                    sweep.update(own.id(), map.view().members());
                     notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
                     loop.dueBy(host.nanoTime());
@@ -337,6 +355,9 @@ public final class PathLoop {
         } else if (probe.seen() != null) {
             session.answered(probe, host.nanoTime());
             loop.dueBy(session.dueNanos());
+            if (!peer.endpoints().alive()) {
+                signs.probeAnswered().accept(peer.id());
+            }
             if (finder.answered(peer, probe, from, host.nanoTime())) {
                 findSoon();
             }
@@ -382,7 +403,7 @@ public final class PathLoop {
             next = Deadlines.earlier(next, webSockets.update(needs, nowNanos));
         }
         next = Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
-        return Deadlines.earlier(next, findNanos);
+        return sweep.run(nowNanos, Deadlines.earlier(next, findNanos));
     }
 
     private void publish() {

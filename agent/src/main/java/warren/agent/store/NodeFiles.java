@@ -49,8 +49,9 @@ import warren.net.PublicKey;
 /// | `key-age`         | when that key was created                   | reconcile loop          |
 /// | `secrets`         | the cluster secrets and the evictions       | init, join, gossip loop |
 /// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
-/// | `node.json`       | name, endpoints, seeds, trusted subnets     | init, join, trust       |
+/// | `node.json`       | name, endpoints, seeds, subnets, timeout    | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
+/// | `absences`        | how long departed members have been absent  | gossip loop             |
 /// | `descriptions/`   | a cache of the served containers' labels    | discovery loop          |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `networks`        | the named networks                          | gossip loop             |
@@ -98,6 +99,7 @@ public final class NodeFiles {
     public static final String SECRET_AGE = "secret-age";
     public static final String SETTINGS = "node.json";
     public static final String RECORDS = "records";
+    public static final String ABSENCES = "absences";
     private static final String NAMES = "names";
     private static final String NETWORKS = "networks";
     public static final String ADDRESSES = "addresses";
@@ -376,6 +378,7 @@ public final class NodeFiles {
                         SECRET_AGE,
                         SETTINGS,
                         ADDRESSES,
+                        ABSENCES,
                         NAMES,
                         NETWORKS,
                         KEY_OWNERS,

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.store;
 
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.cluster.node.HostPort;
 import warren.control.MalformedJsonException;
+import warren.control.api.EphemeralJoinRequest;
 import warren.net.IpPrefix;
 
 /// The user's settings for this node. Immutable.
@@ -16,20 +19,46 @@ import warren.net.IpPrefix;
 /// @param endpoints where other nodes reach it; empty for its own addresses
 /// @param seeds where it first found the cluster, and looks again when it is alone
 /// @param trusted the subnets given to `warren trust`
+/// @param forgetAfter the timeout of an ephemeral node; null for a permanent one
 public record NodeSettings(
-        String name, List<HostPort> endpoints, List<HostPort> seeds, List<IpPrefix> trusted) {
+        String name,
+        List<HostPort> endpoints,
+        List<HostPort> seeds,
+        List<IpPrefix> trusted,
+        @Nullable Duration forgetAfter) {
+    private static final String FORGET_AFTER = "forgetAfterSeconds";
+
     public NodeSettings {
         endpoints = List.copyOf(endpoints);
         seeds = List.copyOf(seeds);
         trusted = List.copyOf(trusted);
     }
 
+    /// The settings of a permanent node.
+    public NodeSettings(
+            String name, List<HostPort> endpoints, List<HostPort> seeds, List<IpPrefix> trusted) {
+        this(name, endpoints, seeds, trusted, null);
+    }
+
+    /// @throws IllegalArgumentException if the number is out of range
+    public static Duration timeout(long seconds) {
+        long most = EphemeralJoinRequest.MAX_TIMEOUT.toSeconds();
+        if (seconds < 1 || seconds > most) {
+            throw new IllegalArgumentException("forgetAfterSeconds must be from 1 to " + most);
+        }
+        return Duration.ofSeconds(seconds);
+    }
+
+    public NodeSettings withSeeds(List<HostPort> changed) {
+        return new NodeSettings(name, endpoints, changed, trusted, forgetAfter);
+    }
+
     public NodeSettings withTrusted(List<IpPrefix> subnets) {
-        return new NodeSettings(name, endpoints, seeds, subnets);
+        return new NodeSettings(name, endpoints, seeds, subnets, forgetAfter);
     }
 
     public NodeSettings withEndpoints(List<HostPort> changed) {
-        return new NodeSettings(name, changed, seeds, trusted);
+        return new NodeSettings(name, changed, seeds, trusted, forgetAfter);
     }
 
     byte[] json() {
@@ -37,6 +66,9 @@ public record NodeSettings(
         putTexts(tree, "endpoints", endpoints);
         putTexts(tree, "seeds", seeds);
         putTexts(tree, "trusted", trusted);
+        if (forgetAfter != null) {
+            tree.put(FORGET_AFTER, forgetAfter.toSeconds());
+        }
         return JsonMapper.shared().writeValueAsBytes(tree);
     }
 
@@ -51,7 +83,10 @@ public record NodeSettings(
                     tree.required("name").stringValue(),
                     hostPorts(tree.required("endpoints")),
                     hostPorts(tree.required("seeds")),
-                    subnets(tree.path("trusted")));
+                    subnets(tree.path("trusted")),
+                    tree.hasNonNull(FORGET_AFTER)
+                            ? timeout(tree.path(FORGET_AFTER).longValue())
+                            : null);
         } catch (JacksonException e) {
             throw new IllegalArgumentException(MalformedJsonException.of(e).getMessage(), e);
         }

@@ -28,10 +28,13 @@ public final class StateProblems {
         return ProblemCode.STATE_DAMAGED.of("cannot use " + file + ": " + what, remedy);
     }
 
-    /// The default settings take only the name from the record. It does not distinguish configured
+    /// The default settings take only the name and the timeout from the record. It does not
+    /// distinguish configured
     /// endpoints from detected ones.
     static Finding settings(Path file, @Nullable String what, NodeRecord own) {
-        byte[] defaults = new NodeSettings(own.name(), List.of(), List.of(), List.of()).json();
+        byte[] defaults =
+                new NodeSettings(own.name(), List.of(), List.of(), List.of(), own.forgetAfter())
+                        .json();
         String remedy =
                 RESTORE
                         + ", or write default settings and then repeat any `warren endpoint"

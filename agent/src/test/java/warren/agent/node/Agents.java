@@ -3,8 +3,10 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,8 @@ import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -44,6 +48,7 @@ import warren.control.JoinRequest;
 import warren.control.KeyStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
+import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
@@ -103,6 +108,27 @@ final class Agents implements AutoCloseable {
         Agent agent = new Agent(name);
         agent.join(member.daemon.call(Routes.TOKEN).token());
         return agent;
+    }
+
+    Agent joinEphemeral(String name, Agent member, Duration forgetAfter) throws IOException {
+        Agent agent = new Agent(name);
+        JoinRequest join =
+                new JoinRequest(member.daemon.call(Routes.TOKEN).token(), name, List.of());
+        agent.daemon.call(
+                Routes.JOIN_EPHEMERAL, new EphemeralJoinRequest(join, forgetAfter.toSeconds()));
+        return agent;
+    }
+
+    /// Powers a machine off for good.
+    void destroy(Agent agent) throws IOException {
+        agent.powerOff();
+        all.remove(agent);
+    }
+
+    /// Splits the network into these machines and all others.
+    void cutOff(Agent... side) {
+        List<MemoryHost> hosts = Stream.of(side).map(Agent::host).toList();
+        network.connect((one, other) -> hosts.contains(one) == hosts.contains(other));
     }
 
     /// Adds `count` machines that join at the same time, each through a random member.
@@ -230,11 +256,16 @@ final class Agents implements AutoCloseable {
 
         /// Attaches a container with the agent's name.
         void attach() throws IOException {
+            attach(null);
+        }
+
+        /// @param wanted an address or an isolated network; null for any address
+        void attach(@Nullable String wanted) throws IOException {
             String netns = "/run/netns/" + name;
             host.containers().add(netns, 1);
             container =
                     IpAddress.parse(
-                            daemon.call(Routes.ATTACH, new AttachRequest(name, netns, null, null))
+                            daemon.call(Routes.ATTACH, new AttachRequest(name, netns, wanted, null))
                                     .address());
         }
 
@@ -318,6 +349,17 @@ final class Agents implements AutoCloseable {
 
         List<PeerStatus> peers() throws IOException {
             return daemon.call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
+        }
+
+        /// The state of each peer that `warren peers` lists, by name.
+        Map<String, String> peerStates() throws IOException {
+            return peers().stream().collect(Collectors.toMap(PeerStatus::name, PeerStatus::state));
+        }
+
+        String metrics() throws IOException {
+            var out = new ByteArrayOutputStream();
+            daemon.metrics().writeTo(out);
+            return out.toString(StandardCharsets.UTF_8);
         }
 
         KeyStatus key() {

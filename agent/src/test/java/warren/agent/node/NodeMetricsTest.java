@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -58,7 +57,7 @@ class NodeMetricsTest {
         agents.pass(Duration.ofSeconds(5));
         a.resolve("a");
         a.resolve("nobody.warren.internal");
-        String text = scrape();
+        String text = a.metrics();
         for (Metric metric : DeclaredMetrics.all()) {
             String name = metric.name();
             // Like the kernel's, the simulated tunnel has no counters.
@@ -93,7 +92,7 @@ class NodeMetricsTest {
     @Test
     void perPeerSeriesCanBeTurnedOff() throws IOException {
         a.configure("metrics-per-peer = off");
-        assertFalse(scrape().contains("_peer_"));
+        assertFalse(a.metrics().contains("_peer_"));
     }
 
     @Test
@@ -103,8 +102,8 @@ class NodeMetricsTest {
         long before = a.host().nanoTime();
         assertEquals(List.of("warren_problems{code=\"peer-unreachable\"} 1.0"), problems());
         assertEquals(before, a.host().nanoTime());
-        assertFalse(scrape().contains("latency"));
-        assertTrue(scrape().contains("warren_paths{kind=\"none\"} 1.0"));
+        assertFalse(a.metrics().contains("latency"));
+        assertTrue(a.metrics().contains("warren_paths{kind=\"none\"} 1.0"));
         agents.pass(Duration.ofSeconds(5));
         assertEquals(List.of("warren_problems{code=\"peer-agent-down\"} 1.0"), problems());
     }
@@ -151,14 +150,9 @@ class NodeMetricsTest {
     }
 
     private List<String> problems() throws IOException {
-        return scrape().lines()
+        return a.metrics()
+                .lines()
                 .filter(line -> line.startsWith("warren_problems") && !line.endsWith(" 0.0"))
                 .toList();
-    }
-
-    private String scrape() throws IOException {
-        var out = new ByteArrayOutputStream();
-        a.daemon().metrics().writeTo(out);
-        return out.toString(StandardCharsets.UTF_8);
     }
 }

@@ -62,6 +62,7 @@ class KeyChangeTest {
                         new AgentSocket(host, host.address()),
                         new NoWebSockets(),
                         new KeyNotices(Identity.generate(random), random, _ -> {}, () -> {}),
+                        new SignsOfLife(_ -> {}, _ -> {}),
                         () -> {});
         final Map<NodeId, Endpoint> chosen = new HashMap<>();
         PublicKey key;

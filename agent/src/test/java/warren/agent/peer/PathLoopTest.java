@@ -81,6 +81,7 @@ class PathLoopTest {
                         new NoWebSockets(),
                         new KeyNotices(
                                 Identity.generate(node.random()), node.random(), _ -> {}, () -> {}),
+                        new SignsOfLife(_ -> {}, _ -> {}),
                         () -> {});
         paths.start();
         paths.setTopology(

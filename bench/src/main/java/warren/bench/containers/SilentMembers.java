@@ -17,8 +17,6 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.store.StateFiles;
-import warren.control.ControlClient;
-import warren.control.JoinRequest;
 import warren.lab.LabException;
 import warren.lab.WarrenNode;
 import warren.net.IpAddress;
@@ -34,14 +32,11 @@ final class SilentMembers {
 
     private SilentMembers() {}
 
-    /// Restarts two agents with them. One may declare the other dead meanwhile, and would take long
-    /// to find it among so many, so a repeated join reconnects them.
+    /// Restarts the agents with these members in their saved state.
     static void add(List<WarrenNode> nodes, int count) {
         nodes.forEach(node -> node.stopAgent("TERM"));
         nodes.forEach(node -> save(node, count));
         nodes.forEach(WarrenNode::startAgent);
-        String token = nodes.getFirst().ask(ControlClient::token).token();
-        var _ = nodes.getLast().ask(agent -> agent.join(new JoinRequest(token, "b", List.of())));
     }
 
     private static void save(WarrenNode node, int count) {

@@ -7,7 +7,14 @@ import warren.control.PeerStatus;
 import warren.control.json.Inline;
 
 /// A peer, with its path as data.
-public record PeerDetail(@Inline PeerStatus peer, @Nullable PathInfo pathInfo) implements Message {
+///
+/// @param forgetAfterSeconds the timeout of an ephemeral peer; null for a permanent one
+public record PeerDetail(
+        @Inline PeerStatus peer,
+        @Nullable PathInfo pathInfo,
+        boolean ephemeral,
+        @Nullable Long forgetAfterSeconds)
+        implements Message {
     @Override
     public PathInfo pathInfo() {
         return PathInfo.orParse(pathInfo, peer.path());

@@ -70,6 +70,12 @@ public final class Routes {
             post("/v1/init", object(InitRequest.class), object(Membership.class), CHANGE_TIMEOUT);
     public static final Route<JoinRequest, Membership> JOIN =
             post("/v1/join", object(JoinRequest.class), object(Membership.class), JOIN_TIMEOUT);
+    public static final Route<EphemeralJoinRequest, Membership> JOIN_EPHEMERAL =
+            post(
+                    "/v1/join/ephemeral",
+                    object(EphemeralJoinRequest.class),
+                    object(Membership.class),
+                    JOIN_TIMEOUT);
     public static final Route<LeaveRequest, Membership> LEAVE =
             post("/v1/leave", object(LeaveRequest.class), object(Membership.class), LEAVE_TIMEOUT);
 
@@ -100,6 +106,12 @@ public final class Routes {
     public static final Route<NodeRequest, NodeRef> FORGET =
             post("/v1/forget", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
 
+    public static final Route<ForgetRequest, List<NodeRef>> FORGET_MANY =
+            post(
+                    "/v1/forget/many",
+                    object(ForgetRequest.class),
+                    array(NodeRef.class),
+                    CHANGE_TIMEOUT);
     public static final Route<Empty, KeyStatus> KEY =
             get("/v1/key", object(KeyStatus.class), QUICK);
     public static final Route<Empty, KeyStatus> ROTATE_KEY =

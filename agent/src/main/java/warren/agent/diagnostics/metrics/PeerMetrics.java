@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
+import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 
@@ -19,7 +20,7 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
     private static final Metric MEMBERS =
             Metric.of(
                     "warren_members",
-                    "Members, including this node: alive, suspect, dead or left",
+                    "Members, including this node: alive, suspect, dead, expiring or left",
                     "state");
     private static final Metric PATHS =
             Metric.of(
@@ -43,14 +44,14 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
 
     void addSummary(Scrape scrape) {
         scrape.add(MEMBERS, 1, "alive");
-        for (String state : List.of("suspect", "dead", "left")) {
+        for (String state : List.of("suspect", "dead", "expiring", "left")) {
             scrape.add(MEMBERS, 0, state);
         }
         for (String kind : List.of("direct", "relayed", "websocket", "vxlan", "none")) {
             scrape.add(PATHS, 0, kind);
         }
         peers.stream()
-                .collect(Collectors.groupingBy(PeerSummary::state, Collectors.counting()))
+                .collect(Collectors.groupingBy(PeerMetrics::state, Collectors.counting()))
                 .forEach((state, count) -> scrape.add(MEMBERS, count, state));
         peers.stream()
                 .filter(peer -> peer.member().state() != MemberState.LEFT)
@@ -82,10 +83,18 @@ record PeerMetrics(List<PeerSummary> peers, Map<NodeId, Long> latencies) {
         Map<Labels, Double> series = LinkedHashMap.newLinkedHashMap(peers.size());
         for (PeerSummary peer : peers) {
             String id = peer.member().id().toString();
-            List<String> values = List.of(peer.name(), id, peer.state(), usablePath(peer));
+            List<String> values = List.of(peer.name(), id, state(peer), usablePath(peer));
             series.put(Labels.of(PEER_INFO.labels(), values), 1.0);
         }
         return series;
+    }
+
+    /// A dead ephemeral peer has a state of its own, so that alerts on dead members ignore it.
+    private static String state(PeerSummary peer) {
+        Member member = peer.member();
+        return member.state() == MemberState.DEAD && member.record().isEphemeral()
+                ? "expiring"
+                : peer.state();
     }
 
     /// Reports no path for a dead peer, although its last handshake stays recent for minutes.

@@ -18,7 +18,7 @@ import warren.control.PeerCount;
 /// Which peers this node reaches, determined without sending anything.
 ///
 /// @param silent the peers that do not answer, the longest silent first. They count as neither
-///     connected nor idle
+///     connected nor idle. Neither do absent ephemeral nodes, which are not in this list
 record Connections(PeerCount count, List<SilentPeer> silent) {
     /// @param unanswered since when peers have not answered gossip pings, on the clock of
     ///     `nowNanos`
@@ -31,7 +31,11 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
             long nowNanos) {
         List<SilentPeer> silent = new ArrayList<>();
         int connected = 0;
+        int idle = 0;
         for (Member member : members) {
+            if (member.isAbsentEphemeral()) {
+                continue;
+            }
             Contact contact = contacts.apply(member.id());
             Long pinged = unanswered.get(member.id());
             Instant since = contact.silentSince(now);
@@ -48,10 +52,11 @@ record Connections(PeerCount count, List<SilentPeer> silent) {
                 silent.add(new SilentPeer(member, since));
             } else if (contact.isConnected(now)) {
                 connected++;
+            } else {
+                idle++;
             }
         }
         silent.sort(Comparator.comparing(SilentPeer::since));
-        int idle = members.size() - connected - silent.size();
         return new Connections(new PeerCount(members.size(), connected, idle), silent);
     }
 

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
 
@@ -26,7 +25,7 @@ public final class DuplicateNodes {
         Map<String, List<NodeId>> byName = new TreeMap<>();
         byName.computeIfAbsent(view.own().name(), _ -> new ArrayList<>()).add(view.own().id());
         for (Member member : view.members()) {
-            if (member.state().isListed() && member.state() != MemberState.DEAD) {
+            if (member.state().isPresent() && !member.isAbsentEphemeral()) {
                 byName.computeIfAbsent(member.record().name(), _ -> new ArrayList<>())
                         .add(member.id());
             }

@@ -22,6 +22,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.peer.PathLoop;
 import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
@@ -165,6 +166,7 @@ public final class HealthAssessor {
         Set<NodeId> silent =
                 connections.silent().stream().map(SilentPeer::id).collect(Collectors.toSet());
         return map.get().peers().stream()
+                .filter(each -> !each.isAbsentEphemeral())
                 .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
                 .map(each -> each.record().name())
                 .sorted()
@@ -177,10 +179,13 @@ public final class HealthAssessor {
     }
 
     public SilentPeer silentPeer(Member peer) {
+        // A dead ephemeral node is not among the silent peers, but `why` can still ask about it.
+        long deadNanos =
+                peer.state() == MemberState.DEAD ? host.nanoTime() - peer.stateSinceNanos() : 0;
         return connections().silent().stream()
                 .filter(each -> each.id().equals(peer.id()))
                 .findFirst()
-                .orElse(new SilentPeer(peer, host.instant()));
+                .orElse(new SilentPeer(peer, host.instant().minusNanos(deadNanos)));
     }
 
     private long ageMillis(PeerEvidence known) {

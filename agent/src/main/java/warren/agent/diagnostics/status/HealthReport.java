@@ -81,7 +81,7 @@ public record HealthReport(
         List<SilentPeer> silent = connections.silent();
         boolean anyConnected = tested.stream().anyMatch(PeerEvidence::isConnected);
         if (found.size() > 1
-                && silent.size() == connections.count().total()
+                && connections.count().connected() + connections.count().idle() == 0
                 && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
                 && tested.stream().noneMatch(it -> it.isConnected() || it.route() != null)) {
             // The fault is probably near this node, so do not suggest forgetting the others.

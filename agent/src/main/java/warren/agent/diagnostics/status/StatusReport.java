@@ -4,6 +4,7 @@ package warren.agent.diagnostics.status;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,7 +110,7 @@ public record StatusReport(
         for (Member peer : core.map().get().peers()) {
             boolean alive = peer.state() == MemberState.ALIVE;
             aliveCount += alive ? 1 : 0;
-            if (!peer.record().content().epochs().contains(tag)) {
+            if (!peer.isAbsentEphemeral() && !peer.record().content().epochs().contains(tag)) {
                 waiting.add(
                         new SecretStatus.Waiting(
                                 peer.record().name(), peer.id().toString(), alive));
@@ -129,7 +130,7 @@ public record StatusReport(
         List<LaggingNode> lagging = new ArrayList<>();
         for (Member peer : core.map().get().peers()) {
             int missed = core.gossip().keyring().missed(peer.record().content().epochs());
-            if (missed > 0) {
+            if (missed > 0 && !peer.isAbsentEphemeral()) {
                 int left = Epochs.KEPT - 1 - missed;
                 lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
             }
@@ -139,9 +140,16 @@ public record StatusReport(
 
     /// The other nodes as `warren peers` shows them, with current counters.
     public List<PeerDetail> peers() {
-        return summaries(currentContacts()).stream()
-                .map(it -> new PeerDetail(status(it), it.pathInfo(core.map().get())))
-                .toList();
+        return summaries(currentContacts()).stream().map(this::detail).toList();
+    }
+
+    private PeerDetail detail(PeerSummary peer) {
+        Duration forgetAfter = peer.member().record().forgetAfter();
+        return new PeerDetail(
+                status(peer),
+                peer.pathInfo(core.map().get()),
+                forgetAfter != null,
+                forgetAfter == null ? null : (Long) forgetAfter.toSeconds());
     }
 
     /// The peers that [#peers] lists, with counters up to five seconds old. Waits for no loop.

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Deadlines;
+import warren.agent.host.ProbeSocket;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+
+/// Finds the running members among many dead ones. Gossip can ping only a few dead members, because
+/// each ping costs WireGuard handshakes. A path probe costs one hash, so every dead member gets one
+/// every eight seconds, and gossip pings those that answer ([SignsOfLife]).
+///
+/// The live nodes share this work: each probes the members between itself and the next live member
+/// on the circle of IDs. Confined to the `paths` loop.
+final class DeadPeerSweep {
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A sweep, a repeated handshake and a refutation together take less than 15 s.
+    private static final int STEPS = 8;
+
+    /// With more dead members than eight steps of this size cover, a sweep takes longer.
+    private static final int MAX_PER_STEP = 250;
+
+    private final PathFinder.Outbox probes;
+    private final Function<NodeId, @Nullable Peer> peers;
+    private List<NodeId> assigned = List.of();
+    private int step;
+    private long dueNanos;
+
+    DeadPeerSweep(PathFinder.Outbox probes, Function<NodeId, @Nullable Peer> peers, long nowNanos) {
+        this.probes = probes;
+        this.peers = peers;
+        this.dueNanos = nowNanos;
+    }
+
+    /// @param members all other nodes, sorted by ID
+    void update(NodeId self, List<Member> members) {
+        int first = (int) members.stream().filter(it -> it.id().compareTo(self) < 0).count();
+        List<NodeId> next = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get((first + i) % members.size());
+            if (member.state() == MemberState.ALIVE) {
+                break;
+            }
+            if (isSought(member)) {
+                next.add(member.id());
+            }
+        }
+        assigned = next;
+    }
+
+    /// An expired node is included: it may be running on the other side of a long partition.
+    private static boolean isSought(Member member) {
+        return member.state().isListed()
+                || (member.state() == MemberState.FORGOTTEN && member.record().isEphemeral());
+    }
+
+    /// Sends the probes that are due. Returns when to call again, or `otherwise` if that is
+    /// earlier.
+    long run(long nowNanos, long otherwise) {
+        if (assigned.isEmpty()) {
+            dueNanos = nowNanos + STEP_NANOS;
+            return otherwise;
+        }
+        if (dueNanos - nowNanos <= 0) {
+            dueNanos = nowNanos + STEP_NANOS;
+            int steps = Math.max(STEPS, Math.ceilDiv(assigned.size(), MAX_PER_STEP));
+            step = (step + 1) % steps;
+            for (int i = step; i < assigned.size(); i += steps) {
+                Peer peer = peers.apply(assigned.get(i));
+                if (peer != null) {
+                    probe(peer);
+                }
+            }
+        }
+        return Deadlines.earlier(dueNanos, otherwise);
+    }
+
+    /// Skips the public endpoint of a peer behind NAT, where an unsolicited packet could spoil hole
+    /// punching. Such a peer finds the cluster with its own probes.
+    private void probe(Peer peer) {
+        boolean behindNat = !peer.endpoints().relays().isEmpty();
+        for (Endpoint at : peer.endpoints().direct()) {
+            if (!behindNat || peer.kind(at).isBetterThan(PathKind.FAR)) {
+                long _ = probes.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH);
+            }
+        }
+    }
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.node.Agents.Agent;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.Identity;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.store.StateFiles;
+import warren.control.NodeRef;
+import warren.control.RefusedException;
+import warren.control.api.ForgetRequest;
+import warren.control.api.Routes;
+import warren.net.PublicKey;
+
+/// Two whole agents that list dead members: finding each other, and `warren forget`.
+@ExtendWith(FastCurves.class)
+@Tag("scalable")
+class DeadMembersTest {
+    private static final int MEMBERS = Integer.getInteger("warren.dead", 150);
+    private static final long SEED = Long.getLong("warren.seed", 1);
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose private Agents agents;
+    private Agent a;
+    private Agent b;
+
+    @BeforeEach
+    void twoPermanentNodes() throws IOException {
+        agents = new Agents(directory, SEED);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        pass(20);
+    }
+
+    private void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+
+    /// Adds members that never answer to a stopped agent's records.
+    private static void addMembers(Agent agent, int count, MemberState state) throws IOException {
+        Path file = agent.file(NodeFiles.RECORDS);
+        StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
+        List<KnownNode> nodes = new ArrayList<>(saved.nodes());
+        Random random = new Random(~SEED);
+        for (int i = 0; i < count; i++) {
+            byte[] key = new byte[32];
+            random.nextBytes(key);
+            HostPort endpoint =
+                    new HostPort("192.168." + (100 + i / 250) + "." + (1 + i % 250), 51820);
+            NodeContent content =
+                    new NodeContent(
+                            1,
+                            1,
+                            "n" + i,
+                            new PublicKey(key),
+                            List.of(endpoint),
+                            51821,
+                            List.of(),
+                            List.of(1));
+            nodes.add(
+                    new KnownNode(
+                            NodeRecord.sign(
+                                    content, Identity.generate(random), saved.cluster().id()),
+                            state,
+                            1));
+        }
+        Files.write(file, StateFiles.records(saved.cluster(), nodes));
+    }
+
+    private void restartBothWith(int members, MemberState state) throws IOException {
+        for (Agent agent : List.of(a, b)) {
+            agent.powerOff();
+            addMembers(agent, members, state);
+        }
+        a.restart();
+        b.restart();
+    }
+
+    private void assertConnected() throws IOException {
+        assertEquals("alive", a.peerStates().get("b"), "seed " + SEED);
+        assertEquals("alive", b.peerStates().get("a"), "seed " + SEED);
+    }
+
+    /// Members that were saved as alive have vanished while both nodes were off.
+    @ParameterizedTest
+    @EnumSource(
+            value = MemberState.class,
+            names = {"DEAD", "ALIVE"})
+    void restartedNodesFindEachOther(MemberState saved) throws IOException {
+        restartBothWith(MEMBERS, saved);
+
+        pass(15);
+
+        assertConnected();
+    }
+
+    /// All members die at the same time, so nothing distinguishes the one that is running.
+    @Test
+    void aPartitionHealsAlthoughAllOtherMembersDiedWithIt() throws IOException {
+        agents.cutOff(a);
+        restartBothWith(MEMBERS, MemberState.ALIVE);
+        pass(40);
+        assertEquals("dead", a.peerStates().get("b"));
+
+        agents.unite();
+        pass(15);
+
+        assertConnected();
+    }
+
+    private List<String> forget(Long deadForSeconds, String... nodes) throws IOException {
+        return a
+                .daemon()
+                .call(Routes.FORGET_MANY, new ForgetRequest(List.of(nodes), deadForSeconds))
+                .stream()
+                .map(NodeRef::name)
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void severalNodesAreForgottenTogetherOrNotAtAll() throws IOException {
+        restartBothWith(3, MemberState.DEAD);
+        pass(15);
+
+        assertThrows(RefusedException.class, () -> forget(null, "n0", "b"));
+        assertThrows(RefusedException.class, () -> forget(null, "n0", "misspelt"));
+        assertThrows(RefusedException.class, () -> forget(1L, "n0"));
+        assertThrows(RefusedException.class, () -> forget(0L));
+        assertThrows(RefusedException.class, () -> forget(null));
+        assertEquals(4, a.peers().size());
+
+        assertEquals(List.of("n0", "n2"), forget(null, "n0", "n2", "n0"));
+        pass(5);
+        assertEquals(Map.of("a", "alive", "n1", "dead"), b.peerStates());
+    }
+
+    @Test
+    void theTimeSinceADeathSurvivesARestartAndIgnoresTheClock() throws IOException {
+        Agent early = agents.join("early", a);
+        Agent late = agents.join("late", a);
+        pass(20);
+        agents.destroy(early);
+        pass(300);
+        agents.destroy(late);
+        pass(60);
+        a.host().setClock(Duration.ofDays(365).toSeconds());
+        a.restart();
+        pass(10);
+
+        assertEquals(List.of(), forget(400L));
+        assertEquals(List.of("early"), forget(300L));
+        assertEquals(List.of("late"), forget(30L));
+    }
+
+    @Test
+    void forgettingByTimeSparesANodeWhoseTunnelWorks() throws IOException {
+        b.kill();
+        pass(120);
+
+        assertEquals(List.of(), forget(60L));
+
+        agents.destroy(b);
+        pass(60);
+        assertEquals(List.of("b"), forget(60L));
+    }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+import warren.control.Finding;
+import warren.control.InviteRequest;
+import warren.control.JoinRequest;
+import warren.control.PeerCount;
+import warren.control.RefusedException;
+import warren.control.WhyRequest;
+import warren.control.api.EphemeralJoinRequest;
+import warren.control.api.PeerDetail;
+import warren.control.api.Routes;
+
+/// Ephemeral nodes beside two permanent ones, as whole agents in virtual time.
+@ExtendWith(FastCurves.class)
+class EphemeralNodesTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String ADDRESS = "10.100.0.77";
+
+    private static final long SEED = Long.getLong("warren.seed", 1);
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose private Agents agents;
+    private Agent a;
+    private Agent b;
+
+    @BeforeEach
+    void twoPermanentNodes() throws IOException {
+        agents = new Agents(directory, SEED);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        pass(20);
+    }
+
+    private void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+
+    private Agent runner(Duration timeout) throws IOException {
+        Agent runner = agents.joinEphemeral("runner", a, timeout);
+        pass(10);
+        runner.attach(ADDRESS);
+        pass(10);
+        return runner;
+    }
+
+    private static List<String> problems(Agent agent) {
+        return agent.daemon().status().findings().stream().map(Finding::code).toList();
+    }
+
+    @Test
+    void aVanishedNodeRaisesNoProblemAndItsAddressAndNameAreFreed() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        assertTrue(a.resolve("runner.warren.internal").contains(ADDRESS));
+        agents.destroy(runner);
+
+        for (int second = 0; second < 55; second++) {
+            pass(1);
+            assertEquals(List.of(), problems(a), "after " + second + " s, seed " + SEED);
+        }
+        assertEquals(Map.of("b", "alive", "runner", "dead"), a.peerStates());
+        assertEquals(new PeerCount(2, 1, 0), a.daemon().status().peers());
+        assertFalse(a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).good());
+        assertThrows(RefusedException.class, () -> b.attach(ADDRESS));
+
+        pass(25);
+        assertEquals(Map.of("b", "alive"), a.peerStates());
+        assertFalse(a.resolve("runner.warren.internal").contains(ADDRESS));
+        a.attach(ADDRESS);
+    }
+
+    @Test
+    void aDeadEphemeralNodeIsNotCountedAmongTheDeadMembers() throws IOException {
+        agents.destroy(runner(TIMEOUT));
+        pass(30);
+
+        String metrics = a.metrics();
+
+        assertTrue(metrics.contains("warren_members{state=\"dead\"} 0"), metrics);
+        assertTrue(metrics.contains("warren_members{state=\"expiring\"} 1"), metrics);
+    }
+
+    @Test
+    void aVanishedNodeDelaysNoRotation() throws IOException {
+        a.configure("secret-rotation = 2m");
+        agents.destroy(runner(Duration.ofDays(1)));
+        pass(15);
+
+        String key = a.key().publicKey();
+        a.daemon().call(Routes.ROTATE_KEY);
+        pass(3);
+        assertNotEquals(key, a.key().publicKey());
+
+        pass(125);
+        assertEquals(2, b.daemon().call(Routes.SECRET).epoch());
+        assertEquals(List.of(), a.daemon().call(Routes.SECRET).waiting());
+        assertEquals(List.of(), a.daemon().call(Routes.LAGGING_NODES));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 600})
+    void aNodeWhoseAgentIsStoppedKeepsItsContainersConnected(int timeoutSeconds)
+            throws IOException {
+        a.attach();
+        Agent runner = runner(Duration.ofSeconds(timeoutSeconds));
+        runner.kill();
+
+        for (int second = 0; second < 1500; second += 5) {
+            pass(5);
+            assertEquals(List.of(), agents.unreachable(), "after " + second + " s, seed " + SEED);
+        }
+
+        agents.destroy(runner);
+        pass(Math.max(30, timeoutSeconds) + 10);
+        assertEquals(Map.of("b", "alive"), a.peerStates());
+    }
+
+    @Test
+    void afterALongPartitionTheSurvivorReturnsAndAConflictIsReported() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        agents.cutOff(runner);
+        pass(120);
+        assertEquals(Map.of("b", "alive"), a.peerStates());
+        b.attach(ADDRESS);
+
+        agents.unite();
+        pass(15);
+
+        assertEquals(Map.of("b", "alive", "runner", "alive"), a.peerStates(), "seed " + SEED);
+        assertEquals(Map.of("a", "alive", "b", "alive"), runner.peerStates(), "seed " + SEED);
+        pass(15);
+        assertEquals(List.of("address-conflict"), problems(b), "the older claim wins");
+        assertEquals(List.of(), problems(runner));
+    }
+
+    @Test
+    void aNodeStaysEphemeralAcrossRestartsAndNewRecords() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        runner.restart();
+        runner.daemon().call(Routes.ROTATE_KEY);
+        pass(20);
+
+        for (PeerDetail peer : a.daemon().call(Routes.PEERS)) {
+            boolean isRunner = peer.peer().name().equals("runner");
+            assertEquals(isRunner, peer.ephemeral());
+            assertEquals(isRunner ? (Long) 60L : null, peer.forgetAfterSeconds());
+        }
+    }
+
+    @Test
+    void aRepeatedJoinCannotChangeTheTimeout() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        String invitation =
+                a.daemon()
+                        .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .invitation();
+        JoinRequest join = new JoinRequest(invitation, null, List.of());
+
+        assertTrue(
+                runner.daemon()
+                        .call(Routes.JOIN_EPHEMERAL, new EphemeralJoinRequest(join, 60))
+                        .alreadyMember());
+        assertTrue(runner.daemon().call(Routes.JOIN, join).alreadyMember());
+        assertRefused("with --forget-after 60s", runner, new EphemeralJoinRequest(join, 61));
+        assertRefused("as a permanent node", b, new EphemeralJoinRequest(join, 60));
+        assertRefused("must be from 1", runner, new EphemeralJoinRequest(join, 0));
+    }
+
+    private static void assertRefused(String reason, Agent agent, EphemeralJoinRequest request) {
+        String message =
+                assertThrows(
+                                RefusedException.class,
+                                () -> agent.daemon().call(Routes.JOIN_EPHEMERAL, request))
+                        .getMessage();
+        assertTrue(message.contains(reason), message);
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+import warren.control.api.Routes;
+
+/// Every minute an ephemeral CI runner joins, starts a container on one isolated network and
+/// vanishes. All nodes are whole agents, in virtual time.
+@ExtendWith(FastCurves.class)
+@Tag("long")
+@Tag("scalable")
+class RunnerFleetTest {
+    /// By default, just enough to outlast the first tombstones.
+    private static final int RUNNERS = Integer.getInteger("warren.runners", 80);
+
+    private static final String ISOLATED = "10.100.200.0/24";
+
+    /// A runner is listed for eleven minutes, and its tombstone stays for 61.
+    private static final int MOST_MEMBERS = 75;
+
+    private static final int MOST_STATE_BYTES = 64 * 1024;
+
+    private static final long SEED = Long.getLong("warren.seed", 1);
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose private Agents agents;
+    private Agent a;
+    private Agent b;
+
+    @BeforeEach
+    void twoPermanentNodes() throws IOException {
+        agents = new Agents(directory, SEED);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        pass(20);
+    }
+
+    private void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void statusStaysHealthyAndStateStaysBounded() throws IOException {
+        a.configure("secret-rotation = 1h");
+        pass(10);
+        a.attach(ISOLATED);
+        for (int number = 0; number < RUNNERS; number++) {
+            String when = "runner " + number + ", seed " + SEED;
+            Agent runner =
+                    agents.joinEphemeral(
+                            "r" + number, number % 2 == 0 ? a : b, Duration.ofMinutes(10));
+            runner.attach(ISOLATED);
+            pass(30);
+            assertEquals(List.of(), agents.unreachable(), when);
+            assertEquals(List.of(), runner.daemon().status().findings(), when);
+            agents.destroy(runner);
+            pass(30);
+            for (Agent permanent : agents.all()) {
+                assertEquals(List.of(), permanent.daemon().status().findings(), when);
+                assertTrue(permanent.host().tunnel().state().peers().size() <= MOST_MEMBERS, when);
+                assertTrue(stateBytes(permanent) <= MOST_STATE_BYTES, when);
+            }
+        }
+        int rotations = b.daemon().call(Routes.SECRET).epoch() - 1;
+        assertTrue(rotations >= RUNNERS / 61, rotations + " rotations, seed " + SEED);
+    }
+
+    private static long stateBytes(Agent agent) throws IOException {
+        try (Stream<Path> files = Files.walk(agent.file(""))) {
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+}
