@@ -134,26 +134,40 @@ final class NameTable {
     /// The IPv4 addresses of a name's best replicas on the given networks, local ones first.
     ///
     /// @param withNodes whether a node's own name counts
-    List<IpAddress> find(String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        return Selection.BEST.select(replicas(name, networks, withNodes), null);
+    synchronized List<IpAddress> find(
+            String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
+        List<Entry> sorted = new ArrayList<>(entries(NameEncoding.key(name)));
+        sorted.sort(
+                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node.id));
+        return Selection.BEST.select(toReplicas(sorted, name, networks, withNodes), null);
     }
 
-    /// Like [#find], but returns the replicas of every rank.
+    /// Like [#find], but returns the replicas of every rank, in no particular order.
     synchronized List<Replica> replicas(
             String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        return entries(NameEncoding.key(name)).stream()
-                .filter(it -> counts(it, networks) && (withNodes || !isNode(it, name)))
-                .sorted(
-                        Comparator.comparing((Entry it) -> !isLocal(it))
-                                .thenComparing(it -> it.node.id))
-                .map(
-                        it ->
-                                new Replica(
-                                        it.address,
-                                        rank(it, isNode(it, name)),
-                                        it.node.unready.get(it.address) == Readiness.STARTING,
-                                        isLocal(it)))
-                .toList();
+        return toReplicas(entries(NameEncoding.key(name)), name, networks, withNodes);
+    }
+
+    private List<Replica> toReplicas(
+            List<Entry> entries,
+            String name,
+            Predicate<ContainerNetwork> networks,
+            boolean withNodes) {
+        List<Replica> replicas = new ArrayList<>(entries.size());
+        for (Entry entry : entries) {
+            if (!counts(entry, networks)) {
+                continue;
+            }
+            boolean isNode = isNode(entry, name);
+            if (withNodes || !isNode) {
+                Readiness state = entry.node.unready.get(entry.address);
+                Rank rank = rank(entry, isNode, state);
+                replicas.add(
+                        new Replica(
+                                entry.address, rank, state == Readiness.STARTING, isLocal(entry)));
+            }
+        }
+        return replicas;
     }
 
     /// The containers and devices with a [NameEncoding#key], whatever their health.
@@ -175,14 +189,14 @@ final class NameTable {
                 && entry.node.namesOf(entry.address).size() == 1;
     }
 
-    private Rank rank(Entry entry, boolean isNode) {
+    /// @param state null if the container is ready
+    private Rank rank(Entry entry, boolean isNode, @Nullable Readiness state) {
         if (!map.carriesTraffic(entry.node.id)) {
             return Rank.UNREACHABLE;
         }
         if (isNode) {
             return Rank.NODE;
         }
-        Readiness state = entry.node.unready.get(entry.address);
         if (state != null) {
             return state.isLeaving() ? Rank.LEAVING : Rank.UNREADY;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.names;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +60,8 @@ enum Selection {
         Rank own =
                 replicas.stream()
                         .filter(it -> it.address.equals(client))
+                        .max(Comparator.comparing(Replica::local)) // in an address conflict
                         .map(Replica::rank)
-                        .findFirst()
                         .orElse(null);
         return it ->
                 it.isWithin(Rank.UNREADY)
