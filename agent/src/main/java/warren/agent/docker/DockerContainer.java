@@ -8,10 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.AccessRule;
-import warren.agent.share.EncodedDescription;
 
 /// The parts of `docker inspect` that determine a container's DNS names, readiness and access
 /// rules.
@@ -22,6 +20,7 @@ record DockerContainer(
         DockerState state,
         StopSettings stop,
         DockerLabels labels,
+        DescriptionState description,
         DiscoveryMount mount,
         String networkMode,
         List<Endpoint> endpoints) {
@@ -72,6 +71,7 @@ record DockerContainer(
                 DockerState.parse(inspect.path("State")),
                 StopSettings.parse(inspect.path("Config")),
                 DockerLabels.parse(inspect.at("/Config/Labels")),
+                DescriptionState.UNREAD,
                 DiscoveryMount.parse(inspect.path("Mounts")),
                 inspect.at("/HostConfig/NetworkMode").stringValue(""),
                 endpoints);
@@ -115,12 +115,22 @@ record DockerContainer(
 
     DockerContainer after(String action) {
         return new DockerContainer(
-                name, state.after(action), stop, labels, mount, networkMode, endpoints);
+                name,
+                state.after(action),
+                stop,
+                labels,
+                description,
+                mount,
+                networkMode,
+                endpoints);
     }
 
-    DockerContainer with(@Nullable EncodedDescription description) {
-        var described = new DockerLabels(labels.share(), labels.unknown(), description);
-        return new DockerContainer(name, state, stop, described, mount, networkMode, endpoints);
+    boolean needsDescription() {
+        return !description.isRead() && state.running() && labels.isShared();
+    }
+
+    DockerContainer with(DescriptionState next) {
+        return new DockerContainer(name, state, stop, labels, next, mount, networkMode, endpoints);
     }
 
     DockerContainer without(String networkId) {
@@ -129,6 +139,7 @@ record DockerContainer(
                 state,
                 stop,
                 labels,
+                description,
                 mount,
                 networkMode,
                 endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());

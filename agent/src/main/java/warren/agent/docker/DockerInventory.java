@@ -108,7 +108,8 @@ final class DockerInventory {
             loading.clear();
         }
         DockerNames snapshot = new DockerNames(containers.values(), keys);
-        Map<String, Availability> before = unknown.isEmpty() ? Map.of() : published.get();
+        Set<String> undescribed = undescribed();
+        Map<String, Availability> before = undescribed.isEmpty() ? Map.of() : published.get();
         Map<String, ContainerNames> names = new HashMap<>();
         containers.forEach(
                 (id, container) -> {
@@ -119,7 +120,7 @@ final class DockerInventory {
                                             new Availability(
                                                     container.state().isHealthy(),
                                                     readiness(id, container),
-                                                    sharesAt(key, shares, before)));
+                                                    sharesAt(key, shares, before, undescribed)));
                     // A container that is also on a bridge keeps its stored names until the other
                     // containers on that bridge have been inspected.
                     if (!loading.contains(id) || own.size() == container.endpoints().size()) {
@@ -137,14 +138,30 @@ final class DockerInventory {
         return new DockerShares(containers, unknown, keys, this::readiness);
     }
 
-    /// After a start of the agent, a sidecar stays shared while it waits for its inspection.
-    private List<Share> sharesAt(
-            String key, DockerShares shares, Map<String, Availability> before) {
+    /// The IDs of the containers whose inspection or description is still missing.
+    private Set<String> undescribed() {
+        Set<String> ids = new HashSet<>(unknown);
+        containers.forEach(
+                (id, container) -> {
+                    if (container.needsDescription()) {
+                        ids.add(id);
+                    }
+                });
+        return ids;
+    }
+
+    /// After a start of the agent, a container stays shared while it waits for its description.
+    private static List<Share> sharesAt(
+            String key,
+            DockerShares shares,
+            Map<String, Availability> before,
+            Set<String> undescribed) {
         Stream<Share> waiting =
                 before.getOrDefault(key, Availability.READY).shares().stream()
                         .filter(
                                 share ->
-                                        unknown.stream().anyMatch(id -> id.startsWith(share.id())));
+                                        undescribed.stream()
+                                                .anyMatch(id -> id.startsWith(share.id())));
         return Stream.concat(shares.at(key).stream(), waiting)
                 .sorted(Comparator.comparing(Share::id))
                 .toList();
@@ -204,11 +221,23 @@ final class DockerInventory {
             throw new IOException(response.message());
         }
         DockerContainer container = DockerContainer.parse(response.body());
-        // A second request, because the response lists the variables before the label that selects
-        // them.
-        return container.state().running() && container.labels().isShared()
-                ? container.with(docker.describe(id, container.labels().share()))
-                : container;
+        return container.needsDescription() ? describe(id, container) : container;
+    }
+
+    /// A second request, because the response lists the variables before the label that selects
+    /// them. If it fails, the container is returned as it is, so that its names are published.
+    private DockerContainer describe(String id, DockerContainer container) {
+        try {
+            return container.with(
+                    DescriptionState.read(docker.describe(id, container.labels().share())));
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot read the description of container id={0} reason={1}",
+                    id,
+                    e.getMessage());
+            return container;
+        }
     }
 
     private void inspectionFailed(String id) {
@@ -225,7 +254,12 @@ final class DockerInventory {
         if (container != null) {
             signals.inspected(id, container.state().started());
         }
-        containers.compute(id, (_, _) -> container);
+        if (container != null && container.needsDescription()) {
+            failed = true; // the previous description serves until the retry
+            containers.merge(id, container, (old, next) -> next.with(old.description()));
+        } else {
+            containers.compute(id, (_, _) -> container);
+        }
         if (stale.remove(id)) {
             inspect(id);
         }

@@ -71,7 +71,7 @@ final class DockerShares {
         if (readiness != Readiness.STOPPING) {
             labelled.add(new Labelled(container, !keys.isEmpty()));
         }
-        EncodedDescription description = container.labels().description();
+        EncodedDescription description = container.description().encoded();
         if (description != null && !keys.isEmpty()) {
             descriptions.add(description);
             Share share = description.toShare(readiness);
@@ -90,13 +90,7 @@ final class DockerShares {
 
     List<Finding> problems() {
         return labelled.stream()
-                .flatMap(
-                        it ->
-                                it
-                                        .container
-                                        .labels()
-                                        .problems(it.container.name(), it.attached)
-                                        .stream())
+                .flatMap(it -> LabelProblems.of(it.container, it.attached))
                 .sorted(Comparator.comparing(Finding::cause))
                 .toList();
     }

@@ -25,6 +25,7 @@ final class FakeDocker implements DockerApi {
     final Map<String, String> answers = new HashMap<>();
     final List<String> started = new ArrayList<>();
     Set<String> daemons = Set.of();
+    boolean describeFails;
 
     /// Released whenever the reader has handled everything and waits for an event.
     final Semaphore idle = new Semaphore(0);
@@ -69,6 +70,9 @@ final class FakeDocker implements DockerApi {
 
     @Override
     public EncodedDescription describe(String id, ShareLabel share) throws IOException {
+        if (describeFails) {
+            throw new IOException("timed out");
+        }
         return DescriptionReader.read(
                 new ByteArrayInputStream(
                         answers.get("/containers/" + id + "/json")

@@ -185,6 +185,52 @@ class SharedInventoryTest {
     }
 
     @Test
+    void namesDoNotWaitForAFailedDescription() {
+        docker.describeFails = true;
+        start(APP, "", SHARED);
+        assertEquals(Set.of(KEY), inventory.names(Set.of(KEY), shares()).keySet());
+        assertEquals(List.of(), sharedIds());
+        assertEquals(List.of(), shares().problems());
+        assertTrue(inventory.hasFailed(), "schedules the retry");
+        docker.describeFails = false;
+        inventory.resync(Set.of(APP));
+        requests.removeFirst().run();
+        assertEquals(List.of("a"), sharedIds());
+        assertFalse(inventory.hasFailed());
+    }
+
+    @Test
+    void aFailedDescriptionKeepsThePreviousOne() {
+        start(APP, "", SHARED);
+        List<EncodedDescription> before = shares().descriptions();
+        docker.describeFails = true;
+        inventory.resync(Set.of(APP));
+        requests.removeFirst().run();
+        assertEquals(List.of("a"), sharedIds());
+        assertEquals(before, shares().descriptions());
+        assertTrue(inventory.hasFailed(), "schedules the retry");
+    }
+
+    @Test
+    void aNewAgentKeepsTheSharesThatItCannotDescribe() {
+        published =
+                new Availability(
+                        true,
+                        Readiness.READY,
+                        List.of(
+                                new Share("a".repeat(12), 1, Readiness.READY),
+                                new Share("b".repeat(12), 1, Readiness.READY)));
+        define(APP, "", SHARED);
+        define(SIDECAR, "", SHARED);
+        docker.describeFails = true;
+        inventory.resync(Set.of(APP, SIDECAR));
+        requests.forEach(Runnable::run);
+        assertEquals(published.shares(), availability().shares());
+        inventory.apply(new DockerEvent("die", SIDECAR, ""));
+        assertEquals(List.of("a"), sharedIds());
+    }
+
+    @Test
     void aLongerPrefixDoesNotEnableTraefik() {
         start(
                 APP,
