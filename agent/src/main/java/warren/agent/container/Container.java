@@ -4,6 +4,7 @@ package warren.agent.container;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
+import warren.control.text.NameHash;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 

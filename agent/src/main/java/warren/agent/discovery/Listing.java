@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
-import warren.agent.container.NameHash;
 import warren.agent.container.Readiness;
 import warren.agent.discovery.Announcements.Announced;
 import warren.agent.discovery.Announcements.Reach;
 import warren.agent.discovery.Announcements.Source;
 import warren.agent.map.NetworkMap;
 import warren.agent.share.EncodedDescription;
+import warren.control.text.NameHash;
 
 /// What the API shows at one moment. Immutable.
 ///

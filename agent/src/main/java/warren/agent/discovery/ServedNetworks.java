@@ -3,13 +3,13 @@ package warren.agent.discovery;
 
 import java.util.ArrayList;
 import java.util.List;
-import warren.agent.container.NameHash;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.control.Finding;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 
 /// The networks in the setting `discovery`. Immutable.

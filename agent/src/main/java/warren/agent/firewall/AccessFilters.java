@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 
 /// The containers' access rules, with addresses in place of names. Each IPv4 address also stands
@@ -32,11 +28,6 @@ public record AccessFilters(
 
     /// Changes whenever the filters do.
     String digest() {
-        byte[] text = toString().getBytes(UTF_8);
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return NameHash.of(toString(), 32);
     }
 }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
-import warren.agent.container.NameHash;
 import warren.agent.container.Readiness;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 
 /// How a container's names are published.

@@ -4,9 +4,9 @@ package warren.agent.share;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.NameHash;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
+import warren.control.text.NameHash;
 
 /// A valid [Description] as bytes, which need far less memory than its strings. Immutable.
 public final class EncodedDescription {

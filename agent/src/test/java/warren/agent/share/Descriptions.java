@@ -4,7 +4,7 @@ package warren.agent.share;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import warren.agent.container.NameHash;
+import warren.control.text.NameHash;
 
 /// Descriptions for tests.
 public final class Descriptions {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.container;
+package warren.control.text;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
