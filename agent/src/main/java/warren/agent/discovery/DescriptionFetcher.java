@@ -68,23 +68,23 @@ final class DescriptionFetcher {
 
     /// Replaces the wanted descriptions, and keeps the pieces of those that are still wanted.
     void want(Map<ContainerKey, Integer> hashes, long nowNanos) {
-        queues.forEach(
-                (node, queue) ->
-                        queue.transfers
-                                .entrySet()
-                                .removeIf(
-                                        it ->
-                                                !Objects.equals(
-                                                        hashes.get(
-                                                                new ContainerKey(
-                                                                        node, it.getKey())),
-                                                        it.getValue().hash)));
+        queues.forEach((node, queue) -> dropUnwanted(node, queue, hashes));
         queues.values().removeIf(it -> it.transfers.isEmpty());
-        hashes.forEach(
-                (key, hash) ->
-                        queues.computeIfAbsent(key.node(), _ -> new Queue(nowNanos))
-                                .transfers
-                                .computeIfAbsent(key.id(), _ -> new Transfer(hash)));
+        for (Map.Entry<ContainerKey, Integer> wanted : hashes.entrySet()) {
+            ContainerKey key = wanted.getKey();
+            Queue queue = queues.computeIfAbsent(key.node(), _ -> new Queue(nowNanos));
+            queue.transfers.computeIfAbsent(key.id(), _ -> new Transfer(wanted.getValue()));
+        }
+    }
+
+    private static void dropUnwanted(NodeId node, Queue queue, Map<ContainerKey, Integer> hashes) {
+        queue.transfers
+                .entrySet()
+                .removeIf(
+                        it -> {
+                            Integer wanted = hashes.get(new ContainerKey(node, it.getKey()));
+                            return wanted == null || wanted != it.getValue().hash;
+                        });
     }
 
     /// Sends the requests that are due.

@@ -61,26 +61,18 @@ record QueryFilters(Map<String, List<String>> values) {
 
     /// A container must have all the labels, and match any one value of each other filter.
     Predicate<ListedContainer> containers() {
-        return all(
-                (name, wanted) ->
-                        switch (name) {
-                            case "label" ->
-                                    it -> hasLabels(it.labels(it.description().decode()), wanted);
-                            case "status" -> oneOf(name, wanted, STATUSES, _ -> "running");
-                            case "health" -> oneOf(name, wanted, HEALTH, ListedContainer::health);
-                            case "name" -> named(wanted, it -> it.description().decode().name());
-                            case "network" ->
-                                    it ->
-                                            it.addresses().stream()
-                                                    .anyMatch(
-                                                            address ->
-                                                                    isNetwork(
-                                                                            address.network(),
-                                                                            wanted));
-                            default ->
-                                    throw unsupported(
-                                            name, "label, status, health, name and network");
-                        });
+        return all(QueryFilters::containerFilter);
+    }
+
+    private static Predicate<ListedContainer> containerFilter(String name, List<String> wanted) {
+        return switch (name) {
+            case "label" -> it -> hasLabels(it.labels(it.description().decode()), wanted);
+            case "status" -> oneOf(name, wanted, STATUSES, _ -> "running");
+            case "health" -> oneOf(name, wanted, HEALTH, ListedContainer::health);
+            case "name" -> named(wanted, it -> it.description().decode().name());
+            case "network" -> it -> isOnNetwork(it, wanted);
+            default -> throw unsupported(name, "label, status, health, name and network");
+        };
     }
 
     Predicate<Listing.Event> events() {
@@ -147,6 +139,10 @@ record QueryFilters(Map<String, List<String>> values) {
                                 it.length == 1
                                         ? labels.containsKey(it[0])
                                         : it[1].equals(labels.get(it[0])));
+    }
+
+    private static boolean isOnNetwork(ListedContainer container, List<String> references) {
+        return container.addresses().stream().anyMatch(it -> isNetwork(it.network(), references));
     }
 
     /// Whether one of the references is the network's name, or its full or short ID.
