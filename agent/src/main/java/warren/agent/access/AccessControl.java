@@ -102,8 +102,9 @@ public final class AccessControl {
     public void loaded(Admissions admissions, NetworkMap map) throws IOException {
         Predicate<NodeId> gone =
                 id -> state(map, id) == MemberState.LEFT && routed != null && !isListed(routed, id);
-        held.commit(gone);
-        issued.discard(gone);
+        Predicate<NodeId> unknown = id -> map.member(id) == null;
+        held.commit(gone.or(unknown));
+        issued.discard(gone, unknown);
         inForce = admissions;
         loaded = map;
         loads++;

@@ -59,7 +59,7 @@ final class HeldGrants {
     /// Notes that the ruleset admits only the remaining grants, so that the cancelled grants can be
     /// given back.
     ///
-    /// @param gone nodes that can never return
+    /// @param gone nodes whose sessions end. If such a node returns, it recalls what it has issued
     void commit(Predicate<NodeId> gone) throws IOException {
         Map<NodeId, Set<NamedAddress>> next = select((_, _) -> true);
         if (!next.equals(saved)) {

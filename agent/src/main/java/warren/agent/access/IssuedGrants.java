@@ -4,7 +4,9 @@ package warren.agent.access;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,10 +18,17 @@ import warren.cluster.node.NodeId;
 /// The grants that this node has issued. Each is on disk before its holder learns of it, and stays
 /// until the holder no longer uses it. Confined to the reconcile loop.
 final class IssuedGrants {
+    /// A holder that the member table has dropped can still return with its ruleset, so its grants
+    /// are kept. Ephemeral nodes would make them pile up without this limit.
+    static final int MAX_DROPPED_HOLDERS = 1024;
+
     private final GrantsFile file;
     private final RandomGenerator random;
     private final Map<NodeId, Long> tokens = new HashMap<>();
     private Map<NodeId, Set<NamedAddress>> byHolder;
+
+    /// The holders that the member table has dropped, the earliest first.
+    private final SequencedSet<NodeId> droppedHolders = new LinkedHashSet<>();
 
     IssuedGrants(GrantsFile file, RandomGenerator random) throws IOException {
         this.file = file;
@@ -71,10 +80,19 @@ final class IssuedGrants {
         return stale;
     }
 
-    /// Drops the grants of nodes that can never return. The next change saves that.
-    void discard(Predicate<NodeId> gone) {
+    /// Drops the grants of nodes that can never return, and of the earliest dropped holders if
+    /// there
+    /// are too many. The next change saves that.
+    ///
+    /// @param unknown nodes that are not in the member table
+    void discard(Predicate<NodeId> gone, Predicate<NodeId> unknown) {
         byHolder = new TreeMap<>(byHolder);
         byHolder.keySet().removeIf(gone);
-        tokens.keySet().removeIf(gone);
+        tokens.keySet().removeIf(gone.or(unknown));
+        droppedHolders.removeIf(unknown.negate());
+        byHolder.keySet().stream().filter(unknown).forEach(droppedHolders::add);
+        while (droppedHolders.size() > MAX_DROPPED_HOLDERS) {
+            byHolder.remove(droppedHolders.removeFirst());
+        }
     }
 }

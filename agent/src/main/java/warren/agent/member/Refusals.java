@@ -82,12 +82,18 @@ final class Refusals {
     /// exchange.
     void refusedBy(NodeId member) {
         unauthenticated.remove(member);
+        authenticated.values().removeIf(this::isOutdated);
         authenticated.put(member, host.nanoTime());
     }
 
     /// Records that an unidentified agent at the member's address rejected all secrets.
     void refusedAt(NodeId member, JoinAddress address) {
+        unauthenticated.values().removeIf(refusal -> isOutdated(refusal.nanos()));
         unauthenticated.put(member, new Unauthenticated(address, host.nanoTime()));
+    }
+
+    private boolean isOutdated(long refusedNanos) {
+        return host.nanoTime() - refusedNanos >= VALID_NANOS;
     }
 
     /// Records that nothing at this address rejects the secrets any more.
@@ -191,9 +197,7 @@ final class Refusals {
                     name + " must rejoin: run `warren status` there for the steps");
         }
         Unauthenticated refusal = unauthenticated.get(member.id());
-        if (refusal == null
-                || host.nanoTime() - refusal.nanos() >= VALID_NANOS
-                || hasRefused(member)) {
+        if (refusal == null || isOutdated(refusal.nanos()) || hasRefused(member)) {
             return null;
         }
         return ProblemCode.SECRET_MISMATCH.of(

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,6 +52,27 @@ class GrantProtocolTest {
     private Set<NamedAddress> listed = Set.of();
     private Set<NamedAddress> ruleset = Set.of();
     private long now;
+
+    @Test
+    void onlyTheEarliestOfVeryManyDroppedHoldersLoseTheirGrants(@TempDir Path directory)
+            throws IOException {
+        Set<NamedAddress> web = Set.of(new NamedAddress("web", IpAddress.parse("10.100.0.9")));
+        int count = IssuedGrants.MAX_DROPPED_HOLDERS + 2;
+        Map<NodeId, Set<NamedAddress>> byHolder = new TreeMap<>();
+        for (int number = 0; number < count; number++) {
+            byHolder.put(new NodeId(0, number), web);
+        }
+        file = new GrantsFile(StateDirectory.open(directory), "grants", new NodeId(2, 2));
+        file.save(byHolder);
+        issuer = new IssuedGrants(file, random);
+
+        // The holder with the highest number is dropped first; number 0 stays a member.
+        issuer.discard(_ -> false, id -> id.low() == count - 1);
+        issuer.discard(_ -> false, id -> id.low() > 0);
+
+        byHolder.remove(new NodeId(0, count - 1));
+        assertEquals(byHolder, issuer.stale(Set.of(), _ -> true));
+    }
 
     @Test
     void theIssuerHasSavedWhateverTheHolderAdmits(@TempDir Path directory) throws IOException {
