@@ -41,7 +41,7 @@ final class DeadPeerSweep {
         this.dueNanos = nowNanos;
     }
 
-    /// @param members all other nodes, sorted by ID
+    /// @param members the tunnel's peers, sorted by ID
     void update(NodeId self, List<Member> members) {
         int first = (int) members.stream().filter(it -> it.id().compareTo(self) < 0).count();
         List<NodeId> next = new ArrayList<>();

@@ -248,7 +248,7 @@ public final class PathLoop {
         loop.offer(
                 () -> {
                     finder.applied(map.paths(), host.nanoTime());
-                    sweep.update(own.id(), map.view().members());
+                    sweep.update(own.id(), map.tunnelPeers());
                     notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
                     loop.dueBy(host.nanoTime());

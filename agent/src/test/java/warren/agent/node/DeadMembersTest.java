@@ -41,7 +41,7 @@ import warren.net.PublicKey;
 @Tag("scalable")
 class DeadMembersTest {
     private static final int MEMBERS = Integer.getInteger("warren.dead", 150);
-    private static final long SEED = Long.getLong("warren.seed", 1);
+    private final long seed = Long.getLong("warren.seed", 1);
 
     @TempDir(factory = Agents.InMemory.class)
     Path directory;
@@ -52,7 +52,7 @@ class DeadMembersTest {
 
     @BeforeEach
     void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, SEED);
+        agents = new Agents(directory, seed);
         a = agents.init("a");
         b = agents.join("b", a);
         pass(20);
@@ -63,11 +63,11 @@ class DeadMembersTest {
     }
 
     /// Adds members that never answer to a stopped agent's records.
-    private static void addMembers(Agent agent, int count, MemberState state) throws IOException {
+    private void addMembers(Agent agent, int count, MemberState state) throws IOException {
         Path file = agent.file(NodeFiles.RECORDS);
         StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
-        Random random = new Random(~SEED);
+        Random random = new Random(~seed);
         for (int i = 0; i < count; i++) {
             byte[] key = new byte[32];
             random.nextBytes(key);
@@ -103,8 +103,8 @@ class DeadMembersTest {
     }
 
     private void assertConnected() throws IOException {
-        assertEquals("alive", a.peerStates().get("b"), "seed " + SEED);
-        assertEquals("alive", b.peerStates().get("a"), "seed " + SEED);
+        assertEquals("alive", a.peerStates().get("b"), "seed " + seed);
+        assertEquals("alive", b.peerStates().get("a"), "seed " + seed);
     }
 
     /// Members that were saved as alive have vanished while both nodes were off.

@@ -37,7 +37,7 @@ class EphemeralNodesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ADDRESS = "10.100.0.77";
 
-    private static final long SEED = Long.getLong("warren.seed", 1);
+    private final long seed = Long.getLong("warren.seed", 1);
 
     @TempDir(factory = Agents.InMemory.class)
     Path directory;
@@ -48,7 +48,7 @@ class EphemeralNodesTest {
 
     @BeforeEach
     void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, SEED);
+        agents = new Agents(directory, seed);
         a = agents.init("a");
         b = agents.join("b", a);
         pass(20);
@@ -78,7 +78,7 @@ class EphemeralNodesTest {
 
         for (int second = 0; second < 55; second++) {
             pass(1);
-            assertEquals(List.of(), problems(a), "after " + second + " s, seed " + SEED);
+            assertEquals(List.of(), problems(a), "after " + second + " s, seed " + seed);
         }
         assertEquals(Map.of("b", "alive", "runner", "dead"), a.peerStates());
         assertEquals(new PeerCount(2, 1, 0), a.daemon().status().peers());
@@ -129,7 +129,7 @@ class EphemeralNodesTest {
 
         for (int second = 0; second < 1500; second += 5) {
             pass(5);
-            assertEquals(List.of(), agents.unreachable(), "after " + second + " s, seed " + SEED);
+            assertEquals(List.of(), agents.unreachable(), "after " + second + " s, seed " + seed);
         }
 
         agents.destroy(runner);
@@ -148,8 +148,8 @@ class EphemeralNodesTest {
         agents.unite();
         pass(15);
 
-        assertEquals(Map.of("b", "alive", "runner", "alive"), a.peerStates(), "seed " + SEED);
-        assertEquals(Map.of("a", "alive", "b", "alive"), runner.peerStates(), "seed " + SEED);
+        assertEquals(Map.of("b", "alive", "runner", "alive"), a.peerStates(), "seed " + seed);
+        assertEquals(Map.of("a", "alive", "b", "alive"), runner.peerStates(), "seed " + seed);
         pass(15);
         assertEquals(List.of("address-conflict"), problems(b), "the older claim wins");
         assertEquals(List.of(), problems(runner));

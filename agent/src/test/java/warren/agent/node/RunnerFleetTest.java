@@ -36,7 +36,7 @@ class RunnerFleetTest {
 
     private static final int MOST_STATE_BYTES = 64 * 1024;
 
-    private static final long SEED = Long.getLong("warren.seed", 1);
+    private final long seed = Long.getLong("warren.seed", 1);
 
     @TempDir(factory = Agents.InMemory.class)
     Path directory;
@@ -47,7 +47,7 @@ class RunnerFleetTest {
 
     @BeforeEach
     void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, SEED);
+        agents = new Agents(directory, seed);
         a = agents.init("a");
         b = agents.join("b", a);
         pass(20);
@@ -63,7 +63,7 @@ class RunnerFleetTest {
         pass(10);
         a.attach(ISOLATED);
         for (int number = 0; number < RUNNERS; number++) {
-            String when = "runner " + number + ", seed " + SEED;
+            String when = "runner " + number + ", seed " + seed;
             Agent runner =
                     agents.joinEphemeral(
                             "r" + number, number % 2 == 0 ? a : b, Duration.ofMinutes(10));
@@ -80,7 +80,7 @@ class RunnerFleetTest {
             }
         }
         int rotations = b.daemon().call(Routes.SECRET).epoch() - 1;
-        assertTrue(rotations >= RUNNERS / 61, rotations + " rotations, seed " + SEED);
+        assertTrue(rotations >= RUNNERS / 61, rotations + " rotations, seed " + seed);
     }
 
     private static long stateBytes(Agent agent) throws IOException {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Reads text as people save, paste and type it.
+/// Reads text as people save, paste and type it, and derives safe names from it.
 @NullMarked
 package warren.control.text;
 
