@@ -8,88 +8,118 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.cluster.gossip.Gossip;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 
-/// Keeps across restarts how long each member has been dead, left or forgotten, as lines of
-/// `ID SEQUENCE STATE SECONDS`. The time during which the agent is stopped does not count, so no
-/// change of the wall clock can make a node seem dead for longer than it was. Losing the file only
-/// restarts the durations, so errors do not stop the node. Confined to the gossip loop.
+/// Keeps what the records file cannot hold about departed members. Each line is one of:
+///
+/// ```
+/// ID SEQUENCE STATE SECONDS         how long a member has been dead, left or forgotten
+/// ID SEQUENCE DROPPED INCARNATION   a member whose tombstone is gone
+/// ```
+///
+/// The time during which the agent is stopped does not count, so no change of the wall clock can
+/// make a node seem dead for longer than it was. The node can run without the file, so errors do
+/// not stop it. Confined to the gossip loop.
 final class AbsencesFile {
     private static final Logger LOG = System.getLogger(AbsencesFile.class.getName());
-    private static final Pattern LINE = Pattern.compile("(\\w+ \\d+ \\w+) (\\d{1,9})");
+    private static final Pattern LINE =
+            Pattern.compile("([0-9a-f]{20}) (\\d{1,19}) ([A-Z]+) (\\d{1,9})");
+    private static final String DROPPED = "DROPPED";
 
     /// The most that a crash takes from the durations.
     private static final long SAVE_NANOS = TimeUnit.HOURS.toNanos(1);
 
+    private record Key(NodeId id, long sequence, String state) {
+        String line(long number) {
+            return id + " " + sequence + " " + state + " " + number + "\n";
+        }
+    }
+
+    private record Content(List<Member> absent, List<DroppedMember> dropped) {
+        static final Content EMPTY = new Content(List.of(), List.of());
+    }
+
     private final StateDirectory directory;
-    private final Supplier<List<Member>> members;
+    private final Gossip gossip;
     private final LongSupplier clock;
-    private List<Member> saved = List.of();
+    private Content saved = Content.EMPTY;
     private long savedNanos;
 
-    AbsencesFile(StateDirectory directory, Supplier<List<Member>> members, LongSupplier clock) {
+    AbsencesFile(StateDirectory directory, Gossip gossip, LongSupplier clock) {
         this.directory = directory;
-        this.members = members;
+        this.gossip = gossip;
         this.clock = clock;
         this.savedNanos = clock.getAsLong();
     }
 
-    /// The durations of those nodes whose record and state are the same as when the file was
-    /// written. An older release changes the records without updating this file.
-    Map<NodeId, Duration> load(List<KnownNode> nodes) {
-        Map<String, Duration> lines = read();
+    /// Restores the saved members in gossip. A duration applies only if the node's record and state
+    /// match, because an older release changes the records without updating this file.
+    void restore(List<KnownNode> nodes) {
+        Map<Key, Integer> lines = read();
         Map<NodeId, Duration> absentFor = new HashMap<>();
         for (KnownNode node : nodes) {
-            Duration duration = lines.get(key(node.record(), node.state()));
-            if (duration != null) {
-                absentFor.put(node.record().id(), duration);
+            NodeId id = node.record().id();
+            Integer seconds = lines.get(new Key(id, node.record().sequence(), node.state().name()));
+            if (seconds != null) {
+                absentFor.put(id, Duration.ofSeconds(seconds));
             }
         }
-        return absentFor;
+        gossip.restore(nodes, absentFor, clock.getAsLong());
+        gossip.restoreDroppedMembers(
+                lines.entrySet().stream()
+                        .filter(line -> line.getKey().state.equals(DROPPED))
+                        .map(
+                                line ->
+                                        new DroppedMember(
+                                                line.getKey().id,
+                                                line.getKey().sequence,
+                                                line.getValue()))
+                        .toList());
     }
 
-    private Map<String, Duration> read() {
-        Map<String, Duration> lines = new HashMap<>();
+    /// The lines up to the first damaged one, in order.
+    private Map<Key, Integer> read() {
+        Map<Key, Integer> lines = new LinkedHashMap<>();
         try {
-            byte[] file = directory.read(NodeFiles.ABSENCES);
-            for (String text :
-                    file == null
-                            ? List.<String>of()
-                            : new String(file, US_ASCII).lines().toList()) {
+            byte[] file =
+                    Objects.requireNonNullElse(directory.read(NodeFiles.ABSENCES), new byte[0]);
+            for (String text : new String(file, US_ASCII).lines().toList()) {
                 Matcher line = LINE.matcher(text);
                 if (!line.matches()) {
                     throw new IOException(directory.path(NodeFiles.ABSENCES) + " is damaged");
                 }
-                lines.put(line.group(1), Duration.ofSeconds(Long.parseLong(line.group(2))));
+                Key key =
+                        new Key(
+                                NodeId.parse(line.group(1)),
+                                Long.parseUnsignedLong(line.group(2)),
+                                line.group(3));
+                lines.put(key, Integer.parseInt(line.group(4)));
             }
         } catch (IOException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "durations of absences restart at zero reason={0}",
-                    e.getMessage());
+            LOG.log(Level.WARNING, "saved absences ignored reason={0}", e.getMessage());
         }
         return lines;
     }
 
     /// Writes the file if a member has departed or returned since the last write.
     void saveIfChanged() {
-        List<Member> absent = absent();
-        if (!absent.equals(saved)) {
-            write(absent);
+        Content content = current();
+        if (!content.equals(saved)) {
+            write(content);
         }
     }
 
@@ -102,38 +132,37 @@ final class AbsencesFile {
     /// Writes the current durations.
     void save() {
         savedNanos = clock.getAsLong();
-        List<Member> absent = absent();
-        if (!absent.isEmpty() || !saved.isEmpty()) {
-            write(absent);
+        write(current());
+    }
+
+    private Content current() {
+        List<Member> absent =
+                gossip.members().stream().filter(it -> !it.state().isPresent()).toList();
+        return new Content(absent, gossip.droppedMembers());
+    }
+
+    private void write(Content content) {
+        StringBuilder text = new StringBuilder();
+        for (Member member : content.absent) {
+            Key key = new Key(member.id(), member.record().sequence(), member.state().name());
+            text.append(
+                    key.line(
+                            TimeUnit.NANOSECONDS.toSeconds(
+                                    clock.getAsLong() - member.stateSinceNanos())));
         }
-    }
-
-    private List<Member> absent() {
-        return members.get().stream().filter(member -> !member.state().isPresent()).toList();
-    }
-
-    private void write(List<Member> absent) {
-        long nowNanos = clock.getAsLong();
-        String text =
-                absent.stream().map(member -> line(member, nowNanos)).collect(Collectors.joining());
+        for (DroppedMember member : content.dropped) {
+            text.append(
+                    new Key(member.id(), member.sequence(), DROPPED).line(member.incarnation()));
+        }
         try {
-            if (absent.isEmpty()) {
+            if (text.isEmpty()) {
                 directory.delete(NodeFiles.ABSENCES);
             } else {
-                directory.write(NodeFiles.ABSENCES, text.getBytes(US_ASCII));
+                directory.write(NodeFiles.ABSENCES, text.toString().getBytes(US_ASCII));
             }
-            saved = absent;
+            saved = content;
         } catch (IOException e) { // `status` reports the problem with the state directory
             LOG.log(Level.DEBUG, "absences not saved reason={0}", e.getMessage());
         }
-    }
-
-    private static String line(Member member, long nowNanos) {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - member.stateSinceNanos());
-        return key(member.record(), member.state()) + " " + seconds + "\n";
-    }
-
-    private static String key(NodeRecord record, MemberState state) {
-        return record.id() + " " + record.sequence() + " " + state;
     }
 }

@@ -108,7 +108,7 @@ public final class GossipLoop implements KeyPublisher {
                         host.nanoTime(),
                         host.recordVerifier(node.cluster().id()));
         this.pending = new PendingPeers(node.cluster().id(), files, gossip);
-        this.absences = new AbsencesFile(files.directory(), gossip::members, host::nanoTime);
+        this.absences = new AbsencesFile(files.directory(), gossip, host::nanoTime);
         this.records = new RecordStore(node, files, gossip, pending, absences);
         this.names = new NameReplica(host, loop, gossip, files);
         this.secrets = new SecretReplica(host, loop, gossip, records, this::announceSecrets);
@@ -120,7 +120,7 @@ public final class GossipLoop implements KeyPublisher {
     /// once, by the thread that created this object.
     public void start() throws IOException {
         secrets.restore(files.secrets());
-        gossip.restore(node.others(), absences.load(node.others()), host.nanoTime());
+        absences.restore(node.others());
         view = new MembersView(records.own(), gossip.members());
         pending.restore();
         networks.restore();

@@ -39,8 +39,9 @@ public record Contact(
         return state != null && state.rxBytes() > 0;
     }
 
-    /// Whether packets have arrived in a session since an earlier observation. Handshake messages
-    /// alone do not count: they also arrive if the path works in only one direction.
+    /// Whether anything has arrived since an earlier observation. The counter includes handshake
+    /// messages, which also arrive if the path works in only one direction, so a session is
+    /// required.
     boolean hasReceivedSince(Contact earlier, Instant now) {
         return state != null
                 && earlier.state != null

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
+import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -19,21 +20,32 @@ import warren.net.Endpoint;
 /// every eight seconds, and gossip pings those that answer ([SignsOfLife]).
 ///
 /// The live nodes share this work: each probes the members between itself and the next live member
-/// on the circle of IDs. Confined to the `paths` loop.
+/// on the circle of IDs whose release sweeps too. Confined to the `paths` loop.
 final class DeadPeerSweep {
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// A sweep, a repeated handshake and a refutation together take less than 15 s.
     private static final int STEPS = 8;
 
-    /// With more dead members than eight steps of this size cover, a sweep takes longer.
-    private static final int MAX_PER_STEP = 250;
+    /// With more endpoints than eight steps of this size cover, a sweep takes longer.
+    private static final int MAX_PER_STEP = 500;
+
+    /// The same for endpoints on a link of this host. A probe to a dead one occupies an entry of
+    /// the
+    /// kernel's neighbour table for three seconds, and the table holds 1024 entries by default.
+    private static final int MAX_ON_LINK_PER_STEP = 125;
+
+    private record Target(Peer peer, Endpoint at) {}
 
     private final PathFinder.Outbox probes;
     private final Function<NodeId, @Nullable Peer> peers;
     private List<NodeId> assigned = List.of();
-    private int step;
     private long dueNanos;
+
+    // The current sweep.
+    private final List<Target> targets = new ArrayList<>();
+    private int steps;
+    private int step;
 
     DeadPeerSweep(PathFinder.Outbox probes, Function<NodeId, @Nullable Peer> peers, long nowNanos) {
         this.probes = probes;
@@ -47,7 +59,8 @@ final class DeadPeerSweep {
         List<NodeId> next = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get((first + i) % members.size());
-            if (member.state() == MemberState.ALIVE) {
+            if (member.state() == MemberState.ALIVE
+                    && member.record().supports(Capability.EXPIRY)) {
                 break;
             }
             if (isSought(member)) {
@@ -59,7 +72,7 @@ final class DeadPeerSweep {
 
     /// An expired node is included: it may be running on the other side of a long partition.
     private static boolean isSought(Member member) {
-        return member.state().isListed()
+        return (member.state().isListed() && member.state() != MemberState.ALIVE)
                 || (member.state() == MemberState.FORGOTTEN && member.record().isEphemeral());
     }
 
@@ -68,30 +81,50 @@ final class DeadPeerSweep {
     long run(long nowNanos, long otherwise) {
         if (assigned.isEmpty()) {
             dueNanos = nowNanos + STEP_NANOS;
+            step = steps;
             return otherwise;
         }
         if (dueNanos - nowNanos <= 0) {
             dueNanos = nowNanos + STEP_NANOS;
-            int steps = Math.max(STEPS, Math.ceilDiv(assigned.size(), MAX_PER_STEP));
-            step = (step + 1) % steps;
-            for (int i = step; i < assigned.size(); i += steps) {
-                Peer peer = peers.apply(assigned.get(i));
-                if (peer != null) {
-                    probe(peer);
-                }
-            }
+            sendStep();
         }
         return Deadlines.earlier(dueNanos, otherwise);
     }
 
+    private void sendStep() {
+        if (step >= steps) {
+            startSweep();
+        }
+        for (int i = step; i < targets.size(); i += steps) {
+            Target target = targets.get(i);
+            long _ = probes.send(target.peer, target.at, ProbeSocket.HOPS, Probe.LENGTH);
+        }
+        step++;
+    }
+
     /// Skips the public endpoint of a peer behind NAT, where an unsolicited packet could spoil hole
     /// punching. Such a peer finds the cluster with its own probes.
-    private void probe(Peer peer) {
-        boolean behindNat = !peer.endpoints().relays().isEmpty();
-        for (Endpoint at : peer.endpoints().direct()) {
-            if (!behindNat || peer.kind(at).isBetterThan(PathKind.FAR)) {
-                long _ = probes.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH);
+    private void startSweep() {
+        targets.clear();
+        int onLink = 0;
+        for (NodeId id : assigned) {
+            Peer peer = peers.apply(id);
+            if (peer == null) {
+                continue;
+            }
+            for (Endpoint at : peer.endpoints().direct()) {
+                boolean near = peer.kind(at).isBetterThan(PathKind.FAR);
+                onLink += near ? 1 : 0;
+                if (near || peer.endpoints().relays().isEmpty()) {
+                    targets.add(new Target(peer, at));
+                }
             }
         }
+        int needed =
+                Math.max(
+                        Math.ceilDiv(targets.size(), MAX_PER_STEP),
+                        Math.ceilDiv(onLink, MAX_ON_LINK_PER_STEP));
+        steps = Math.max(STEPS, needed);
+        step = 0;
     }
 }

@@ -73,8 +73,12 @@ final class DesiredPeers {
             boolean quiet =
                     map.tunnelHealth(member.id()) == TunnelHealth.FILTERED
                             || (state != null && !PeerState.isFresh(state.lastHandshake(), now));
+            // A keepalive to a vanished peer would repeat handshakes indefinitely.
+            boolean gone = member.state().hasDied() && !contact.hasSession(now);
             int keepalive =
-                    (path != null && path.nat()) || resuming.contains(key) ? KEEPALIVE_SECONDS : 0;
+                    (path != null && path.nat() && !gone) || resuming.contains(key)
+                            ? KEEPALIVE_SECONDS
+                            : 0;
             peers.add(
                     new DesiredPeer(
                             member.id(),

@@ -51,7 +51,7 @@ import warren.net.PublicKey;
 /// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
 /// | `node.json`       | name, endpoints, seeds, subnets, timeout    | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
-/// | `absences`        | how long departed members have been absent  | gossip loop             |
+/// | `absences`        | departed members, and since when            | gossip loop             |
 /// | `descriptions/`   | a cache of the served containers' labels    | discovery loop          |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `networks`        | the named networks                          | gossip loop             |

@@ -156,6 +156,26 @@ class EphemeralNodesTest {
     }
 
     @Test
+    void aMemberThatWasOffForHoursDoesNotTakeAReusedAddressAway() throws IOException {
+        Agent runner = runner(Duration.ofMinutes(10));
+        b.powerOff();
+        agents.destroy(runner);
+        pass(75 * 60);
+        a.attach(ADDRESS);
+        a.restart();
+
+        b.restart();
+
+        for (int second = 0; second < 45; second++) {
+            pass(1);
+            assertFalse(
+                    problems(a).contains("address-conflict"),
+                    "after " + second + " s, seed " + seed);
+        }
+        assertEquals(Map.of("a", "alive"), b.peerStates(), "seed " + seed);
+    }
+
+    @Test
     void aNodeStaysEphemeralAcrossRestartsAndNewRecords() throws IOException {
         Agent runner = runner(TIMEOUT);
         runner.restart();

@@ -103,7 +103,7 @@ final class RecordLimitsTest {
         PeerStatus peer = a.peers().getFirst();
         assertEquals(NodeRecord.currentVersion(), peer.version());
         assertEquals(
-                List.of("name-push", "networks", "key-rotation", "access-rules"),
+                List.of("name-push", "networks", "key-rotation", "access-rules", "expiry"),
                 peer.capabilities());
         assertEquals(
                 List.of(new VersionCount(peer.version(), 1)), a.daemon().status().peerVersions());

@@ -34,7 +34,8 @@ class RunnerFleetTest {
     /// A runner is listed for eleven minutes, and its tombstone stays for 61.
     private static final int MOST_MEMBERS = 75;
 
-    private static final int MOST_STATE_BYTES = 64 * 1024;
+    /// Most of that is the list of dropped members, which ends at 4096 lines.
+    private static final int MOST_STATE_BYTES = 200 * 1024;
 
     private final long seed = Long.getLong("warren.seed", 1);
 

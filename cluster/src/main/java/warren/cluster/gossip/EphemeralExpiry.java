@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import warren.cluster.node.Capability;
 import warren.cluster.node.MemberState;
 
 /// Forgets ephemeral nodes that have been dead for their timeout. `docs/adr/0032` has the reasons
@@ -128,9 +129,21 @@ final class EphemeralExpiry {
         countdown.elapsedNanos += TICK;
         if (countdown.elapsedNanos >= countdown.timeoutNanos) {
             table.markForgotten(entry, nowNanos);
-        } else if (countdown.isTestDue() && random.nextInt(roster.present()) < TESTERS) {
+        } else if (countdown.isTestDue() && random.nextInt(possibleTesters()) < TESTERS) {
             detector.ping(entry);
         }
+    }
+
+    /// The number of present nodes, this one included, whose release tests tunnels.
+    private int possibleTesters() {
+        return 1
+                + (int)
+                        roster.all().stream()
+                                .filter(
+                                        entry ->
+                                                entry.isPresent()
+                                                        && entry.record.supports(Capability.EXPIRY))
+                                .count();
     }
 
     /// Whether no peer is alive although some peer is permanent. If all peers are ephemeral, their

@@ -14,6 +14,7 @@ import warren.cluster.join.JoinStep;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
@@ -150,6 +151,18 @@ public final class Gossip {
             parts.table.restore(node, absentFor.get(node.record().id()), nowNanos);
         }
         parts.names.restored(nowNanos);
+    }
+
+    /// The departed nodes whose tombstones are gone, the earliest first, for saving.
+    public List<DroppedMember> droppedMembers() {
+        return parts.context.dropped().all();
+    }
+
+    /// Restores what [#droppedMembers] returned before a restart. Call it right after [#restore].
+    public void restoreDroppedMembers(List<DroppedMember> saved) {
+        saved.stream()
+                .filter(it -> roster.get(it.id()) == null)
+                .forEach(parts.context.dropped()::add);
     }
 
     /// Restores what [#namePages] returned before a restart, without verifying it again. Call it

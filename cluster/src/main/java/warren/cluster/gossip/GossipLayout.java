@@ -199,6 +199,9 @@ final class GossipLayout {
     /// Above this many tombstones, the oldest are dropped early.
     static final int MAX_TOMBSTONES = 1024;
 
+    /// How many nodes are remembered without a tombstone: three days of one departure per minute.
+    static final int MAX_DROPPED = 4096;
+
     /// How long even surplus tombstones are kept. A node that dropped a tombstone before the
     /// removal had spread would learn the dead node again from its peers.
     static final long MIN_TOMBSTONE = 600 * SECOND;

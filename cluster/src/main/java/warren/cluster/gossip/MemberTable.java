@@ -9,6 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -58,6 +59,7 @@ final class MemberTable {
     private final ClusterId cluster;
     private final RecordJudge verifier;
     private final Roster roster;
+    private final DroppedMembers dropped;
     private final SyncTree tree;
     private final Rumours rumours;
     private final Timers timers;
@@ -82,6 +84,7 @@ final class MemberTable {
         this.cluster = context.cluster();
         this.verifier = verifier;
         this.roster = context.roster();
+        this.dropped = context.dropped();
         this.tree = context.tree();
         this.rumours = context.rumours();
         this.timers = context.timers();
@@ -449,14 +452,15 @@ final class MemberTable {
         if (roster.size() < verifier.most()) {
             return true;
         }
-        MemberEntry dropped = Tombstones.firstToDrop(roster.all());
-        if (dropped != null) {
-            drop(dropped);
+        MemberEntry departed = Tombstones.firstToDrop(roster.all());
+        if (departed != null) {
+            drop(departed);
         }
-        return dropped != null;
+        return departed != null;
     }
 
     private void insert(MemberEntry entry) {
+        dropped.remove(entry.id);
         roster.add(entry);
         tree.changed(entry.id);
         outbox.on(new GossipEvent.RecordChanged(entry.record));
@@ -467,6 +471,11 @@ final class MemberTable {
     }
 
     private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
+        KnownNode tombstone = dropped.tombstoneFor(node);
+        if (tombstone != null) {
+            addTombstone(tombstone, node.state() != MemberState.ALIVE, nowNanos);
+            return;
+        }
         MemberState state = node.state();
         MemberEntry entry = new MemberEntry(node.record(), state, node.incarnation(), nowNanos);
         insert(entry);
@@ -481,6 +490,16 @@ final class MemberTable {
         }
         if (forward && node.incarnation() > 0) {
             spreadRecord(entry);
+        }
+    }
+
+    /// @param announce false if the node may be running, in which case anti-entropy revives it
+    private void addTombstone(KnownNode node, boolean announce, long nowNanos) {
+        MemberEntry entry =
+                new MemberEntry(node.record(), node.state(), node.incarnation(), nowNanos);
+        insert(entry);
+        if (announce) {
+            spread(entry);
         }
     }
 
@@ -531,6 +550,9 @@ final class MemberTable {
 
     /// Removes a node that is not present from the table.
     void drop(MemberEntry entry) {
+        if (!entry.state.isListed()) {
+            dropped.add(new DroppedMember(entry.id, entry.record.sequence(), entry.incarnation));
+        }
         roster.remove(entry);
         rumours.drop(entry);
         entry.forgetKeys();

@@ -17,7 +17,10 @@ public enum Capability {
     /// Follows its peers' key rotations: answers key notices, and relays them.
     KEY_ROTATION(2),
     /// Enforces access rules, and issues grants for the access rules of other nodes.
-    ACCESS_RULES(3);
+    ACCESS_RULES(3),
+
+    /// Expires ephemeral nodes, and takes its share of the probes that dead members get.
+    EXPIRY(4);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -234,6 +234,51 @@ final class EphemeralSimulationTest {
         assertSeen(MemberState.ALIVE, runner, permanent);
     }
 
+    /// The old claims of the expired node would take the addresses from their new users.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatWasAwayForLongDoesNotBringBackAnExpiredNode(boolean poweredOff) {
+        form(3, 1, Duration.ofMinutes(10));
+        MemoryNode runner = ephemeral.getFirst();
+        MemoryNode away = permanent.getLast();
+        List<MemoryNode> others = permanent.subList(0, 2);
+        cutOff(away);
+        if (poweredOff) {
+            away.lose();
+        }
+        runner.lose();
+        pass(75 * 60);
+        assertSeen(null, runner, others);
+
+        heal();
+        if (poweredOff) {
+            away.start();
+        }
+
+        for (int second = 0; second < 45; second++) {
+            pass(1);
+            for (MemoryNode node : others) {
+                MemberState state = node.stateOf(runner);
+                assertTrue(state == null || !state.isListed(), () -> cluster.trace(node, away));
+            }
+        }
+        assertSeen(MemberState.FORGOTTEN, runner, List.of(away));
+    }
+
+    @Test
+    void aNodeThatKeptRunningReturnsAfterItsTombstoneIsGone() {
+        form(2, 1, TIMEOUT);
+        MemoryNode runner = ephemeral.getFirst();
+        cutOff(runner);
+        pass(4000);
+        assertSeen(null, runner, permanent);
+
+        heal();
+        pass(120);
+
+        assertSeen(MemberState.ALIVE, runner, permanent);
+    }
+
     @Test
     void aJoinExchangeDoesNotBringBackAnExpiredNode() {
         form(2, 1, TIMEOUT);

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.gossip;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.node.BoundedMap;
+import warren.cluster.node.DroppedMember;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
+
+/// Remembers the nodes whose tombstones were dropped. A member that was away for longer than a
+/// tombstone lasts still lists such nodes. If its peers learned them again, their old claims would
+/// take addresses from the containers that use them now. Confined to the gossip loop.
+final class DroppedMembers {
+    private final Map<NodeId, DroppedMember> byId = BoundedMap.byAge(GossipLayout.MAX_DROPPED);
+
+    void add(DroppedMember member) {
+        byId.put(member.id(), member);
+    }
+
+    void remove(NodeId id) {
+        byId.remove(id);
+    }
+
+    /// The earliest first.
+    List<DroppedMember> all() {
+        return List.copyOf(byId.values());
+    }
+
+    /// The tombstone to add instead of a node that a peer offers; null if the node was not dropped,
+    /// or has shown signs of life since.
+    @Nullable KnownNode tombstoneFor(KnownNode offered) {
+        DroppedMember last = byId.get(offered.record().id());
+        if (last == null) {
+            return null;
+        }
+        int bySequence = Long.compareUnsigned(offered.record().sequence(), last.sequence());
+        if (bySequence > 0 || (bySequence == 0 && offered.incarnation() > last.incarnation())) {
+            return null;
+        }
+        int incarnation = bySequence == 0 ? last.incarnation() : offered.incarnation();
+        return new KnownNode(offered.record(), MemberState.FORGOTTEN, incarnation);
+    }
+}

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.node;
+
+/// What remains of a node that left or was forgotten, once its tombstone is gone: the last record
+/// and incarnation that were known of it. Immutable.
+public record DroppedMember(NodeId id, long sequence, int incarnation) {}
