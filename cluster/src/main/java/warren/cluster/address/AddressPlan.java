@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.address;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,10 +20,7 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordBudget;
-import warren.cluster.node.WireReader;
-import warren.cluster.node.WireWriter;
 import warren.cluster.store.PendingPeer;
-import warren.cluster.store.StateFiles;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -75,22 +68,10 @@ public final class AddressPlan {
     /// priority: this node isolates its own container.
     public record Conflict(IpAddress address, String container, NodeId winner) {}
 
-    private record OwnClaim(long lamport, long usableNanos, boolean settled) {
-        boolean isUsable(long nowNanos) {
-            return settled || usableNanos - nowNanos <= 0;
-        }
-
-        /// Only claims to single addresses start as tentative. A new block contains no address that
-        /// another node could be using.
-        Claim claim(IpPrefix prefix) {
-            return new Claim(prefix, lamport, prefix.isSingle() && !settled);
-        }
-    }
-
     private final OverlayNetwork network;
     private final NodeId self;
     private final RandomGenerator random;
-    private final TreeMap<IpPrefix, OwnClaim> claims = new TreeMap<>();
+    private final OwnClaims claims;
     private final TreeMap<String, IpAddress> allocations = new TreeMap<>();
 
     /// When each empty block became empty.
@@ -100,8 +81,6 @@ public final class AddressPlan {
     private Supplier<List<PendingPeer>> pending = List::of;
     private Supplier<Set<IpAddress>> withheld = Set::of;
 
-    private long lamport;
-
     /// The last address assigned. The search for the next starts after it, so that a released
     /// address is not reused at once.
     private long cursor;
@@ -110,6 +89,7 @@ public final class AddressPlan {
         this.network = network;
         this.self = self;
         this.random = random;
+        this.claims = new OwnClaims(network, self);
     }
 
     /// Refuses new claims that would overflow the node record.
@@ -125,32 +105,10 @@ public final class AddressPlan {
     public static AddressPlan parse(
             byte[] file, OverlayNetwork network, NodeId self, RandomGenerator random) {
         AddressPlan plan = new AddressPlan(network, self, random);
-        WireReader in = StateFiles.open(StateFiles.ADDRESSES, file, "addresses file");
-        plan.lamport = in.u64();
-        int claimed = in.u16();
-        for (int i = 0; i < claimed && !in.failed(); i++) {
-            byte[] address = in.take(4);
-            int length = in.u8();
-            long when = in.varint();
-            if (in.failed() || length > 32 || when < 1 || when > Claim.MAX_LAMPORT) {
-                throw StateFiles.damaged("addresses file");
-            }
-            IpPrefix prefix = new IpPrefix(IpAddress.of(address), length);
-            if (network.admits(new Claim(prefix, when))) {
-                plan.claims.put(prefix, new OwnClaim(when, 0, true));
-            }
-        }
-        int given = in.u16();
-        for (int i = 0; i < given && !in.failed(); i++) {
-            String name = new String(in.take(in.u16()), UTF_8);
-            byte[] address = in.take(4);
-            if (!in.failed()) {
-                plan.allocations.put(name, IpAddress.of(address));
-            }
-        }
-        if (!in.isDone()) {
-            throw StateFiles.damaged("addresses file");
-        }
+        AddressFile saved = AddressFile.parse(file);
+        plan.claims.observe(saved.lamport());
+        plan.restoreClaims(saved.claims());
+        plan.allocations.putAll(saved.allocations());
         return plan;
     }
 
@@ -159,8 +117,8 @@ public final class AddressPlan {
     public void restoreClaims(List<Claim> published) {
         for (Claim claim : published) {
             if (!claim.asked() && network.admits(claim)) {
-                claims.put(claim.prefix(), new OwnClaim(claim.lamport(), 0, true));
-                lamport = Math.max(lamport, claim.lamport());
+                claims.put(OwnClaim.established(claim.prefix(), claim.lamport()));
+                claims.observe(claim.lamport());
             }
         }
     }
@@ -175,8 +133,7 @@ public final class AddressPlan {
         }
         allocations.values().remove(address);
         allocations.put(name, address);
-        claims.computeIfPresent(
-                IpPrefix.of(address), (_, own) -> new OwnClaim(own.lamport, 0, true));
+        claims.settle(address);
         return true;
     }
 
@@ -207,7 +164,7 @@ public final class AddressPlan {
                     : refused(name + " has the address " + held + " already");
         }
         PeerClaims claimed = claimsOf(others);
-        dropLost(claimed);
+        claims.dropLost(claimed, allocations.values());
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
                 : allocateRequested(name, wanted, claimed, nowNanos);
@@ -229,7 +186,7 @@ public final class AddressPlan {
                     : refused(name + " has the address " + held + " already");
         }
         PeerClaims claimed = claimsOf(others);
-        dropLost(claimed);
+        claims.dropLost(claimed, allocations.values());
         return allocateAny(name, within, claimed, nowNanos);
     }
 
@@ -245,11 +202,9 @@ public final class AddressPlan {
             Collection<Member> others,
             long nowNanos) {
         List<IpPrefix> usable =
-                blocks(within).stream()
-                        .filter(
-                                block ->
-                                        Objects.requireNonNull(claims.get(block))
-                                                .isUsable(nowNanos))
+                claims.blocks(within).stream()
+                        .filter(block -> block.isUsable(nowNanos))
+                        .map(OwnClaim::prefix)
                         .toList();
         Set<IpAddress> avoided = claimsOf(others).singles();
         avoided.addAll(allocations.values());
@@ -279,7 +234,9 @@ public final class AddressPlan {
         Set<IpAddress> avoided = claimed.singles();
         avoided.addAll(allocations.values());
         avoided.addAll(withheld.get());
-        boolean room = blocks(common).stream().anyMatch(block -> free(block, avoided) != null);
+        boolean room =
+                claims.blocks(common).stream()
+                        .anyMatch(block -> free(block.prefix(), avoided) != null);
         return room || unclaimed(common, claimed) != null ? null : exhaustion(common, claimed);
     }
 
@@ -289,7 +246,10 @@ public final class AddressPlan {
         if (address == null) {
             return false;
         }
-        claims.remove(IpPrefix.of(address));
+        OwnClaim single = claims.single(address);
+        if (single != null) {
+            claims.remove(single);
+        }
         return true;
     }
 
@@ -305,8 +265,8 @@ public final class AddressPlan {
     /// Claims a first block if there is none, so that the first container need not wait.
     public void prepare(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
-        observe(claimed);
-        if (blocks(network.common()).isEmpty()) {
+        claims.observe(claimed.highestLamport());
+        if (claims.blocks(network.common()).isEmpty()) {
             claimBlock(network.common(), claimed, nowNanos);
         }
     }
@@ -316,8 +276,8 @@ public final class AddressPlan {
     /// another node has won.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
-        observe(claimed);
-        dropLost(claimed);
+        claims.observe(claimed.highestLamport());
+        claims.dropLost(claimed, allocations.values());
         dropUnused(nowNanos);
         releaseEmpty(nowNanos);
         return cover(claimed);
@@ -326,21 +286,7 @@ public final class AddressPlan {
     /// The claims for our record: established ones first, then tentative ones, and no more than a
     /// record can hold.
     public List<Claim> claims() {
-        List<Claim> result = allClaims();
-        result.sort(Comparator.comparing(Claim::asked).thenComparing(Claim::prefix));
-        return result.size() <= NodeContent.MAX_CLAIMS
-                ? result
-                : List.copyOf(mostImportant(result));
-    }
-
-    private List<Claim> allClaims() {
-        List<Claim> all = new ArrayList<>();
-        claims.forEach((prefix, own) -> all.add(own.claim(prefix)));
-        return all;
-    }
-
-    private AddressOwners owners(PeerClaims others) {
-        return AddressOwners.of(network, self, allClaims(), others.members());
+        return claims.forRecord();
     }
 
     /// Addresses in use that do not fit into the record, for example after the loss of several
@@ -359,15 +305,6 @@ public final class AddressPlan {
                 .toList();
     }
 
-    /// Prefers blocks to single addresses, since they cover more.
-    private static List<Claim> mostImportant(List<Claim> all) {
-        return all.stream()
-                .sorted(Comparator.comparing(claim -> claim.prefix().isSingle()))
-                .limit(NodeContent.MAX_CLAIMS)
-                .sorted(Comparator.comparing(Claim::asked).thenComparing(Claim::prefix))
-                .toList();
-    }
-
     /// The address of each container, by name; a copy.
     public SortedMap<String, IpAddress> allocations() {
         return new TreeMap<>(allocations);
@@ -375,19 +312,8 @@ public final class AddressPlan {
 
     /// Everything that [#parse] needs after a restart.
     public byte[] toBytes() {
-        WireWriter out = new WireWriter().u64(lamport).u16(claims.size());
-        claims.forEach(
-                (prefix, own) ->
-                        out.put(prefix.address().toBytes())
-                                .u8(prefix.length())
-                                .varint(own.lamport));
-        out.u16(allocations.size());
-        allocations.forEach(
-                (name, address) -> {
-                    byte[] text = name.getBytes(UTF_8);
-                    out.u16(text.length).put(text).put(address.toBytes());
-                });
-        return StateFiles.seal(StateFiles.ADDRESSES, out);
+        List<Claim> all = claims.all().stream().map(OwnClaim::claim).toList();
+        return new AddressFile(claims.lamport(), all, allocations).toBytes();
     }
 
     /// @param within the common network or an isolated one
@@ -397,14 +323,13 @@ public final class AddressPlan {
         avoided.addAll(allocations.values());
         avoided.addAll(withheld.get());
         Long soonest = null;
-        for (IpPrefix block : blocks(within)) {
-            OwnClaim own = Objects.requireNonNull(claims.get(block));
-            IpAddress free = free(block, avoided);
+        for (OwnClaim own : claims.blocks(within)) {
+            IpAddress free = free(own.prefix(), avoided);
             if (free != null && own.isUsable(nowNanos)) {
                 return assign(name, free);
             }
             if (free != null) {
-                long usable = own.usableNanos;
+                long usable = own.usableNanos();
                 soonest = soonest == null || usable - soonest < 0 ? Long.valueOf(usable) : soonest;
             }
         }
@@ -423,11 +348,11 @@ public final class AddressPlan {
         if (problem != null) {
             return refused(problem);
         }
-        NodeId holder = owners(others).holder(IpPrefix.of(wanted));
+        NodeId holder = claims.owners(others).holder(IpPrefix.of(wanted));
         if (holder != null && !holder.equals(self)) {
             return others.inUse(wanted, holder);
         }
-        OwnClaim covering = covering(wanted);
+        OwnClaim covering = claims.covering(wanted);
         if (covering == null) {
             Allocation.Refused full = recordFull(IpPrefix.of(wanted), others);
             if (full != null) {
@@ -437,7 +362,7 @@ public final class AddressPlan {
         }
         return covering.isUsable(nowNanos)
                 ? assign(name, wanted)
-                : new Allocation.Wait(covering.usableNanos);
+                : new Allocation.Wait(covering.usableNanos());
     }
 
     private @Nullable String problemWith(IpAddress wanted, PeerClaims others) {
@@ -458,8 +383,8 @@ public final class AddressPlan {
             return wanted + " belongs to node " + absent.name() + ", which is not upgraded yet";
         }
         IpPrefix single = IpPrefix.of(wanted);
-        OwnClaim mine = claims.get(single);
-        Right right = mine == null ? null : right(single, mine);
+        OwnClaim mine = claims.single(wanted);
+        Right right = mine == null ? null : Right.of(mine.claim(), self);
         PeerClaims.PeerClaim rival = others.betterTentative(single, right);
         return rival == null
                 ? null
@@ -468,8 +393,7 @@ public final class AddressPlan {
 
     private Allocation assign(String name, IpAddress address) {
         allocations.put(name, address);
-        claims.computeIfPresent(
-                IpPrefix.of(address), (_, own) -> new OwnClaim(own.lamport, own.usableNanos, true));
+        claims.settle(address);
         cursor = address.low();
         return new Allocation.Given(address);
     }
@@ -505,29 +429,27 @@ public final class AddressPlan {
         if (recordFull(within.prefix(), others) != null) {
             return null;
         }
-        List<IpPrefix> taken = new ArrayList<>(claims.keySet());
-        taken.addAll(others.taken());
+        List<IpPrefix> taken = new ArrayList<>(others.taken());
+        claims.all().forEach(own -> taken.add(own.prefix()));
         return new FreeSpace(within, taken).choose(random);
     }
 
     private Allocation.Refused exhaustion(ContainerNetwork within, PeerClaims others) {
         Allocation.Refused full = recordFull(within.prefix(), others);
-        return full != null ? full : Exhaustion.of(within, blocks(within), others.members());
+        List<IpPrefix> own = claims.blocks(within).stream().map(OwnClaim::prefix).toList();
+        return full != null ? full : Exhaustion.of(within, own, others.members());
     }
 
     private OwnClaim claim(IpPrefix prefix, PeerClaims others, long nowNanos) {
-        observe(others);
+        claims.observe(others.highestLamport());
         // The owner of the block around a single address needs time to hear of the claim and to
         // object.
         long settle = prefix.isSingle() && others.isOwned(prefix) ? 2 * SETTLE_NANOS : SETTLE_NANOS;
-        OwnClaim own = new OwnClaim(nextLamport(), nowNanos + settle, !others.hasLiveMember());
-        claims.put(prefix, own);
+        OwnClaim own =
+                new OwnClaim(
+                        prefix, claims.nextLamport(), nowNanos + settle, !others.hasLiveMember());
+        claims.put(own);
         return own;
-    }
-
-    private long nextLamport() {
-        lamport = Math.min(lamport + 1, Claim.MAX_LAMPORT);
-        return lamport;
     }
 
     /// Why the record has no room for a claim like `prefix`; null if there is room. The first claim
@@ -536,10 +458,12 @@ public final class AddressPlan {
         if (claims.size() >= NodeContent.MAX_CLAIMS) {
             return tooMany();
         }
-        long next = Math.min(Math.max(lamport, others.highestLamport()) + 1, Claim.MAX_LAMPORT);
+        long next =
+                Math.min(
+                        Math.max(claims.lamport(), others.highestLamport()) + 1, Claim.MAX_LAMPORT);
         List<Claim> grown = new ArrayList<>(claims());
         grown.add(new Claim(prefix, next, prefix.isSingle()));
-        int bytes = claims.isEmpty() ? 0 : excess.applyAsInt(grown);
+        int bytes = claims.size() == 0 ? 0 : excess.applyAsInt(grown);
         return bytes == 0
                 ? null
                 : new Allocation.Refused(
@@ -558,72 +482,15 @@ public final class AddressPlan {
         return new Allocation.Refused(message, null);
     }
 
-    /// Our blocks in the common network or an isolated one.
-    private List<IpPrefix> blocks(ContainerNetwork within) {
-        return claims.keySet().stream()
-                .filter(prefix -> !prefix.isSingle())
-                .filter(block -> network.around(block.address()).equals(within))
-                .toList();
-    }
-
-    private void observe(PeerClaims others) {
-        lamport = Math.max(lamport, others.highestLamport());
-    }
-
-    private @Nullable OwnClaim covering(IpAddress address) {
-        Map.Entry<IpPrefix, OwnClaim> around = claimAround(address);
-        return around == null ? null : around.getValue();
-    }
-
-    /// Our block that contains the address, or else our single claim to it.
-    private Map.@Nullable Entry<IpPrefix, OwnClaim> claimAround(IpAddress address) {
-        for (Map.Entry<IpPrefix, OwnClaim> entry : claims.entrySet()) {
-            if (entry.getKey().contains(address)) {
-                return entry;
-            }
-        }
-        return null;
-    }
-
-    /// Gives up the claims that other nodes win. Before that, an address in use gets a
-    /// single-address claim if its block is lost or another node claims the address. The new claim
-    /// inherits the block's Lamport counter, and so its priority.
-    private void dropLost(PeerClaims others) {
-        Set<IpAddress> contested = others.singles();
-        AddressOwners before = owners(others);
-        for (IpAddress address : allocations.values()) {
-            Map.Entry<IpPrefix, OwnClaim> block = claimAround(address);
-            if (block != null
-                    && (contested.contains(address)
-                            || !self.equals(before.holder(block.getKey())))) {
-                claims.putIfAbsent(
-                        IpPrefix.of(address), new OwnClaim(block.getValue().lamport, 0, true));
-            }
-        }
-        AddressOwners owners = owners(others);
-        claims.entrySet()
-                .removeIf(entry -> isLost(entry.getKey(), entry.getValue(), owners, others));
-    }
-
-    private boolean isLost(IpPrefix prefix, OwnClaim own, AddressOwners owners, PeerClaims others) {
-        return own.claim(prefix).asked()
-                ? owners.holder(prefix) != null
-                        || others.betterTentative(prefix, right(prefix, own)) != null
-                : !self.equals(owners.holder(prefix));
-    }
-
-    private Right right(IpPrefix prefix, OwnClaim own) {
-        return Right.of(own.claim(prefix), self);
-    }
-
     /// Drops single addresses that were claimed but never assigned, or whose container is gone.
     private void dropUnused(long nowNanos) {
-        claims.entrySet()
-                .removeIf(
-                        entry ->
-                                entry.getKey().isSingle()
-                                        && !allocations.containsValue(entry.getKey().address())
-                                        && entry.getValue().isUsable(nowNanos - UNUSED_NANOS));
+        for (OwnClaim own : claims.all()) {
+            if (!own.isBlock()
+                    && !allocations.containsValue(own.prefix().address())
+                    && own.isUsable(nowNanos - UNUSED_NANOS)) {
+                claims.remove(own);
+            }
+        }
     }
 
     /// Releases the blocks that have been empty for [#EMPTY_NANOS]. A block of the common network
@@ -631,38 +498,39 @@ public final class AddressPlan {
     /// always stays. No container uses an empty block, so it does not matter which node claims the
     /// block next, or has already claimed it.
     private void releaseEmpty(long nowNanos) {
-        for (IpPrefix block : List.copyOf(claims.keySet())) {
-            if (block.isSingle() || allocations.values().stream().anyMatch(block::contains)) {
+        for (OwnClaim own : claims.all()) {
+            IpPrefix block = own.prefix();
+            if (!own.isBlock() || allocations.values().stream().anyMatch(block::contains)) {
                 emptySince.remove(block);
             } else if (nowNanos - emptySince.computeIfAbsent(block, _ -> nowNanos) >= EMPTY_NANOS
                     && (!network.around(block.address()).isCommon()
                             || hasRoomOutside(block, nowNanos))) {
-                claims.remove(block);
+                claims.remove(own);
             }
         }
-        emptySince.keySet().retainAll(claims.keySet());
+        emptySince.keySet().retainAll(claims.all().stream().map(OwnClaim::prefix).toList());
     }
 
     private boolean hasRoomOutside(IpPrefix block, long nowNanos) {
         Set<IpAddress> used = Set.copyOf(allocations.values());
-        return blocks(network.common()).stream()
-                .filter(other -> !other.equals(block))
-                .filter(other -> Objects.requireNonNull(claims.get(other)).isUsable(nowNanos))
-                .anyMatch(other -> free(other, used) != null);
+        return claims.blocks(network.common()).stream()
+                .filter(other -> !other.prefix().equals(block) && other.isUsable(nowNanos))
+                .anyMatch(other -> free(other.prefix(), used) != null);
     }
 
     /// Returns a conflict for each address in use that another node has won. Makes a new claim for
     /// any other address in use that none of our claims covers.
     private List<Conflict> cover(PeerClaims others) {
-        AddressOwners owners = owners(others);
+        AddressOwners owners = claims.owners(others);
         List<Conflict> conflicts = new ArrayList<>();
         allocations.forEach(
                 (container, address) -> {
                     NodeId winner = owners.holder(IpPrefix.of(address));
                     if (winner != null && !winner.equals(self)) {
                         conflicts.add(new Conflict(address, container, winner));
-                    } else if (covering(address) == null) {
-                        claims.put(IpPrefix.of(address), new OwnClaim(nextLamport(), 0, true));
+                    } else if (claims.covering(address) == null) {
+                        claims.put(
+                                OwnClaim.established(IpPrefix.of(address), claims.nextLamport()));
                     }
                 });
         return conflicts;
