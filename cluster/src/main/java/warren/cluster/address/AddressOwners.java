@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +76,16 @@ public final class AddressOwners {
                 return true;
             }
         }
-        return owners.tailMap(block, true).entrySet().stream()
-                .takeWhile(entry -> block.contains(entry.getKey()))
-                .anyMatch(entry -> !entry.getKey().isSingle() && !entry.getValue().equals(node));
+        // Not a stream, which would first count all entries of the tail.
+        for (Map.Entry<IpPrefix, NodeId> entry : owners.tailMap(block, true).entrySet()) {
+            if (!block.contains(entry.getKey())) {
+                break;
+            }
+            if (!entry.getKey().isSingle() && !entry.getValue().equals(node)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// The node whose claim to exactly this prefix counts; null if there is none.
