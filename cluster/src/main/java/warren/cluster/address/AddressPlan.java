@@ -3,7 +3,6 @@ package warren.cluster.address;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,16 +35,18 @@ import warren.net.IpPrefix;
 /// has already assigned the address to a container, it makes a single-address claim too, with the
 /// block's Lamport counter. Then the two single claims are compared.
 ///
-/// A claim to a single address starts as tentative and installs no route. If another node already
+/// A claim to a fixed address starts as tentative and installs no route. If another node already
 /// uses the address, or claimed it earlier, that node's record reveals the conflict before our
 /// claim is established. So a request for an address in use never diverts packets from the
 /// container that has the address.
+///
+/// [FreeSpace] chooses new blocks in the common network, and [IsolatedSpace] in isolated networks.
 public final class AddressPlan {
     /// How long a new claim spreads before the node relies on it: rumours reach a thousand nodes in
     /// about that time.
     public static final long SETTLE_NANOS = 2_000_000_000L;
 
-    /// How long a single address stays claimed while no container uses it.
+    /// How long a fixed address stays claimed while no container uses it.
     private static final long UNUSED_NANOS = 60_000_000_000L;
 
     /// How long a block must be empty before it is released. Without the delay, containers
@@ -73,9 +74,9 @@ public final class AddressPlan {
     private final RandomGenerator random;
     private final OwnClaims claims;
     private final TreeMap<String, IpAddress> allocations = new TreeMap<>();
-
-    /// When each empty block became empty.
-    private final Map<IpPrefix, Long> emptySince = new HashMap<>();
+    private final Demand demand = new Demand();
+    private final BlockRelease blockRelease;
+    private final ClaimBursts bursts;
 
     private ToIntFunction<List<Claim>> excess = _ -> 0;
     private Supplier<List<PendingPeer>> pending = List::of;
@@ -90,6 +91,8 @@ public final class AddressPlan {
         this.self = self;
         this.random = random;
         this.claims = new OwnClaims(network, self);
+        this.blockRelease = new BlockRelease(network, claims);
+        this.bursts = new ClaimBursts(claims);
     }
 
     /// Refuses new claims that would overflow the node record.
@@ -151,6 +154,11 @@ public final class AddressPlan {
         return new PeerClaims(network, others, pending.get());
     }
 
+    private void compareClaims(PeerClaims others, long nowNanos) {
+        claims.dropLost(others, allocations.values());
+        bursts.postpone(others, nowNanos);
+    }
+
     /// Gives an address to container `name`. A container that has one keeps it.
     ///
     /// @param wanted the requested address; null for any address of the common network
@@ -164,7 +172,7 @@ public final class AddressPlan {
                     : refused(name + " has the address " + held + " already");
         }
         PeerClaims claimed = claimsOf(others);
-        claims.dropLost(claimed, allocations.values());
+        compareClaims(claimed, nowNanos);
         return wanted == null
                 ? allocateAny(name, network.common(), claimed, nowNanos)
                 : allocateRequested(name, wanted, claimed, nowNanos);
@@ -186,7 +194,7 @@ public final class AddressPlan {
                     : refused(name + " has the address " + held + " already");
         }
         PeerClaims claimed = claimsOf(others);
-        claims.dropLost(claimed, allocations.values());
+        compareClaims(claimed, nowNanos);
         return allocateAny(name, within, claimed, nowNanos);
     }
 
@@ -231,13 +239,8 @@ public final class AddressPlan {
     public Allocation.@Nullable Refused exhaustion(Collection<Member> others) {
         ContainerNetwork common = network.common();
         PeerClaims claimed = claimsOf(others);
-        Set<IpAddress> avoided = claimed.singles();
-        avoided.addAll(allocations.values());
-        avoided.addAll(withheld.get());
-        boolean room =
-                claims.blocks(common).stream()
-                        .anyMatch(block -> free(block.prefix(), avoided) != null);
-        return room || unclaimed(common, claimed) != null ? null : exhaustion(common, claimed);
+        boolean room = room(common, unavailable(claimed)) > 0;
+        return room || nextBlock(common, claimed) != null ? null : exhaustion(common, claimed);
     }
 
     /// Releases the address of `name`; false if it had none.
@@ -247,7 +250,7 @@ public final class AddressPlan {
             return false;
         }
         OwnClaim single = claims.single(address);
-        if (single != null) {
+        if (single != null && !single.isBlock()) {
             claims.remove(single);
         }
         return true;
@@ -272,14 +275,15 @@ public final class AddressPlan {
     }
 
     /// Compares our claims with those of the other nodes. Gives up claims that others win, and
-    /// keeps addresses in use as single claims. Returns the addresses that are in use here but that
-    /// another node has won.
+    /// keeps addresses in use as single claims. Also releases addresses that this node does not
+    /// need. Returns the addresses that are in use here but that another node has won.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
         claims.observe(claimed.highestLamport());
-        claims.dropLost(claimed, allocations.values());
+        compareClaims(claimed, nowNanos);
         dropUnused(nowNanos);
-        releaseEmpty(nowNanos);
+        blockRelease.releaseEmpty(Set.copyOf(allocations.values()), nowNanos);
+        claims.isolatedNetworks().forEach(within -> releaseSurplus(within, claimed, nowNanos));
         return cover(claimed);
     }
 
@@ -319,27 +323,51 @@ public final class AddressPlan {
     /// @param within the common network or an isolated one
     private Allocation allocateAny(
             String name, ContainerNetwork within, PeerClaims others, long nowNanos) {
-        Set<IpAddress> avoided = others.singles();
-        avoided.addAll(allocations.values());
-        avoided.addAll(withheld.get());
+        Set<IpAddress> unavailable = unavailable(others);
         Long soonest = null;
-        for (OwnClaim own : claims.blocks(within)) {
-            IpAddress free = free(own.prefix(), avoided);
-            if (free != null && own.isUsable(nowNanos)) {
-                return assign(name, free);
+        for (OwnClaim block : claims.blocks(within)) {
+            IpAddress free = free(block.prefix(), unavailable);
+            if (free != null && block.isUsable(nowNanos)) {
+                return assign(name, free, nowNanos);
             }
-            if (free != null) {
-                long usable = own.usableNanos();
-                soonest = soonest == null || usable - soonest < 0 ? Long.valueOf(usable) : soonest;
+            if (free != null && (soonest == null || block.usableNanos() - soonest < 0)) {
+                soonest = block.usableNanos();
             }
+        }
+        // Claims enough for all waiting requests now, so that none has to wait a second time.
+        demand.startWaiting(name, within, nowNanos);
+        if (soonest != null && room(within, unavailable) >= demand.waiting(within, nowNanos)) {
+            return new Allocation.Wait(soonest);
+        }
+        if (claimBlock(within, others, nowNanos)) {
+            return allocateAny(name, within, others, nowNanos);
         }
         if (soonest != null) {
             return new Allocation.Wait(soonest);
         }
-        Allocation.Refused refusal = claimBlock(within, others, nowNanos);
-        return refusal == null
-                ? allocateAny(name, within, others, nowNanos) // in the block just claimed
-                : refusal;
+        demand.stopWaiting(name);
+        return exhaustion(within, others);
+    }
+
+    /// The addresses that this node does not assign automatically. Call it after dropping lost
+    /// claims: a remaining block of one address has won against any other claim to that address.
+    private Set<IpAddress> unavailable(PeerClaims others) {
+        Set<IpAddress> unavailable = others.singles();
+        unavailable.removeIf(claims::isSingleBlock);
+        unavailable.addAll(allocations.values());
+        unavailable.addAll(withheld.get());
+        return unavailable;
+    }
+
+    /// How many more addresses our blocks in a network have, including blocks not usable yet.
+    private long room(ContainerNetwork within, Set<IpAddress> unavailable) {
+        return claims.blocks(within).stream()
+                .mapToLong(block -> claims.room(block.prefix(), unavailable))
+                .sum();
+    }
+
+    private int used(ContainerNetwork within) {
+        return (int) allocations.values().stream().filter(within::isUsable).count();
     }
 
     private Allocation allocateRequested(
@@ -358,10 +386,10 @@ public final class AddressPlan {
             if (full != null) {
                 return full;
             }
-            covering = claim(IpPrefix.of(wanted), others, nowNanos);
+            covering = claim(IpPrefix.of(wanted), false, others, nowNanos);
         }
         return covering.isUsable(nowNanos)
-                ? assign(name, wanted)
+                ? assign(name, wanted, nowNanos)
                 : new Allocation.Wait(covering.usableNanos());
     }
 
@@ -391,8 +419,11 @@ public final class AddressPlan {
                 : wanted + " is being claimed by node " + rival.member().record().name();
     }
 
-    private Allocation assign(String name, IpAddress address) {
+    private Allocation assign(String name, IpAddress address, long nowNanos) {
         allocations.put(name, address);
+        ContainerNetwork within = network.around(address);
+        demand.stopWaiting(name);
+        int _ = demand.peak(within, used(within), nowNanos);
         claims.settle(address);
         cursor = address.low();
         return new Allocation.Given(address);
@@ -413,41 +444,44 @@ public final class AddressPlan {
         return null;
     }
 
-    /// Claims one more block. Returns null on success, or else the reason for the refusal.
-    private Allocation.@Nullable Refused claimBlock(
-            ContainerNetwork within, PeerClaims others, long nowNanos) {
-        IpPrefix block = unclaimed(within, others);
+    /// Claims one more block; false if that is not possible.
+    private boolean claimBlock(ContainerNetwork within, PeerClaims others, long nowNanos) {
+        IpPrefix block = nextBlock(within, others);
         if (block == null) {
-            return exhaustion(within, others);
+            return false;
         }
-        claim(block, others, nowNanos);
-        return null;
+        claim(block, true, others, nowNanos);
+        if (!within.isCommon()) {
+            bursts.watch(block, within, others);
+        }
+        return true;
     }
 
     /// A block for this node to claim; null if there is none, or no room for it in the record.
-    private @Nullable IpPrefix unclaimed(ContainerNetwork within, PeerClaims others) {
+    private @Nullable IpPrefix nextBlock(ContainerNetwork within, PeerClaims others) {
         if (recordFull(within.prefix(), others) != null) {
             return null;
         }
-        List<IpPrefix> taken = new ArrayList<>(others.taken());
-        claims.all().forEach(own -> taken.add(own.prefix()));
-        return new FreeSpace(within, taken).choose(random);
+        if (within.isCommon()) {
+            return FreeSpace.of(within, claims, others).choose(random);
+        }
+        long served = used(within) + room(within, unavailable(others));
+        return new IsolatedSpace(within, self, claims, others).choose(served, random);
     }
 
     private Allocation.Refused exhaustion(ContainerNetwork within, PeerClaims others) {
         Allocation.Refused full = recordFull(within.prefix(), others);
-        List<IpPrefix> own = claims.blocks(within).stream().map(OwnClaim::prefix).toList();
-        return full != null ? full : Exhaustion.of(within, own, others.members());
+        return full != null ? full : Exhaustion.of(within, claims(), others.members());
     }
 
-    private OwnClaim claim(IpPrefix prefix, PeerClaims others, long nowNanos) {
+    private OwnClaim claim(IpPrefix prefix, boolean isBlock, PeerClaims others, long nowNanos) {
         claims.observe(others.highestLamport());
-        // The owner of the block around a single address needs time to hear of the claim and to
+        // The owner of the block around a fixed address needs time to hear of the claim and to
         // object.
-        long settle = prefix.isSingle() && others.isOwned(prefix) ? 2 * SETTLE_NANOS : SETTLE_NANOS;
+        long settle = !isBlock && others.isOwned(prefix) ? 2 * SETTLE_NANOS : SETTLE_NANOS;
+        boolean alone = others.liveCount() == 0;
         OwnClaim own =
-                new OwnClaim(
-                        prefix, claims.nextLamport(), nowNanos + settle, !others.hasLiveMember());
+                new OwnClaim(prefix, isBlock, claims.nextLamport(), nowNanos + settle, alone);
         claims.put(own);
         return own;
     }
@@ -482,7 +516,7 @@ public final class AddressPlan {
         return new Allocation.Refused(message, null);
     }
 
-    /// Drops single addresses that were claimed but never assigned, or whose container is gone.
+    /// Drops fixed addresses that were claimed but never assigned, or whose container is gone.
     private void dropUnused(long nowNanos) {
         for (OwnClaim own : claims.all()) {
             if (!own.isBlock()
@@ -493,29 +527,21 @@ public final class AddressPlan {
         }
     }
 
-    /// Releases the blocks that have been empty for [#EMPTY_NANOS]. A block of the common network
-    /// is released only if another of our blocks has room for the next container, so the last block
-    /// always stays. No container uses an empty block, so it does not matter which node claims the
-    /// block next, or has already claimed it.
-    private void releaseEmpty(long nowNanos) {
-        for (OwnClaim own : claims.all()) {
-            IpPrefix block = own.prefix();
-            if (!own.isBlock() || allocations.values().stream().anyMatch(block::contains)) {
-                emptySince.remove(block);
-            } else if (nowNanos - emptySince.computeIfAbsent(block, _ -> nowNanos) >= EMPTY_NANOS
-                    && (!network.around(block.address()).isCommon()
-                            || hasRoomOutside(block, nowNanos))) {
-                claims.remove(own);
-            }
+    /// In a crowded network, shrinks our blocks until their surplus is less than a new block.
+    private void releaseSurplus(ContainerNetwork within, PeerClaims others, long nowNanos) {
+        int used = used(within);
+        int peak = demand.peak(within, used, nowNanos);
+        Set<IpAddress> unavailable = unavailable(others);
+        long surplus = used + room(within, unavailable) - peak;
+        if (surplus <= 0) {
+            return;
         }
-        emptySince.keySet().retainAll(claims.all().stream().map(OwnClaim::prefix).toList());
-    }
-
-    private boolean hasRoomOutside(IpPrefix block, long nowNanos) {
-        Set<IpAddress> used = Set.copyOf(allocations.values());
-        return claims.blocks(network.common()).stream()
-                .filter(other -> !other.prefix().equals(block) && other.isUsable(nowNanos))
-                .anyMatch(other -> free(other.prefix(), used) != null);
+        IsolatedSpace space = new IsolatedSpace(within, self, claims, others);
+        if (space.isCrowded()) {
+            long limit = space.blockSize(peak, surplus);
+            blockRelease.shrink(
+                    within, surplus, limit, Set.copyOf(allocations.values()), unavailable);
+        }
     }
 
     /// Returns a conflict for each address in use that another node has won. Makes a new claim for

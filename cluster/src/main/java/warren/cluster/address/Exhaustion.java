@@ -15,16 +15,17 @@ import warren.net.IpPrefix;
 final class Exhaustion {
     private Exhaustion() {}
 
-    /// @param own the blocks of this node
+    /// @param claims the claims of this node, in all networks
     static Allocation.Refused of(
-            ContainerNetwork network, List<IpPrefix> own, Collection<Member> others) {
+            ContainerNetwork network, List<Claim> claims, Collection<Member> others) {
+        List<IpPrefix> own = prefixes(network, claims);
         List<IpPrefix> all = new ArrayList<>(own);
         int owners = own.isEmpty() ? 0 : 1;
         List<IpPrefix> lost = new ArrayList<>();
         int dead = 0;
         for (Member other : others) {
-            List<IpPrefix> theirs = blocks(network, other);
-            if (!theirs.isEmpty()) {
+            List<IpPrefix> theirs = prefixes(network, other.record().content().claims());
+            if (other.state().isListed() && !theirs.isEmpty()) {
                 owners++;
                 all.addAll(theirs);
                 if (other.state() == MemberState.DEAD) {
@@ -61,19 +62,24 @@ final class Exhaustion {
                                 + " addresses` to list address owners");
     }
 
-    private static List<IpPrefix> blocks(ContainerNetwork network, Member member) {
-        if (!member.state().isListed()) {
-            return List.of();
-        }
-        return member.record().content().claims().stream()
+    private static List<IpPrefix> prefixes(ContainerNetwork network, List<Claim> claims) {
+        return claims.stream()
                 .filter(network.overlay()::admits)
                 .map(Claim::prefix)
-                .filter(prefix -> !prefix.isSingle())
-                .filter(block -> network.overlay().around(block.address()).equals(network))
+                .filter(prefix -> network.overlay().around(prefix.address()).equals(network))
                 .toList();
     }
 
+    /// Counts each address once, since a single address may lie in a block.
     private static long size(Collection<IpPrefix> prefixes) {
-        return prefixes.stream().mapToLong(IpPrefix::size).sum();
+        long size = 0;
+        IpPrefix outer = null;
+        for (IpPrefix prefix : prefixes.stream().sorted().toList()) {
+            if (outer == null || !outer.contains(prefix)) {
+                outer = prefix;
+                size += prefix.size();
+            }
+        }
+        return size;
     }
 }

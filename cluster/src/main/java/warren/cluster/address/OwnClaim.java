@@ -6,17 +6,15 @@ import warren.net.IpPrefix;
 
 /// A claim of this node. Immutable.
 ///
+/// @param isBlock whether the node assigns these addresses to any container. False for a fixed
+///     address. In an isolated network, a block can be a single address; neither records nor the
+///     state file distinguish such a block from a fixed address
 /// @param usableNanos when the claim will have reached the other nodes
 /// @param settled whether the node already relies on the claim, whatever the time
-record OwnClaim(IpPrefix prefix, long lamport, long usableNanos, boolean settled) {
-    /// A claim that the node relies on at once.
+record OwnClaim(IpPrefix prefix, boolean isBlock, long lamport, long usableNanos, boolean settled) {
+    /// A claim that the node relies on at once. A single address counts as a fixed address.
     static OwnClaim established(IpPrefix prefix, long lamport) {
-        return new OwnClaim(prefix, lamport, 0, true);
-    }
-
-    /// Whether the node assigns this claim's addresses to any container.
-    boolean isBlock() {
-        return !prefix.isSingle();
+        return new OwnClaim(prefix, !prefix.isSingle(), lamport, 0, true);
     }
 
     boolean isUsable(long nowNanos) {
@@ -24,12 +22,21 @@ record OwnClaim(IpPrefix prefix, long lamport, long usableNanos, boolean settled
     }
 
     OwnClaim settle() {
-        return new OwnClaim(prefix, lamport, usableNanos, true);
+        return new OwnClaim(prefix, isBlock, lamport, usableNanos, true);
+    }
+
+    OwnClaim usableAt(long nanos) {
+        return new OwnClaim(prefix, isBlock, lamport, nanos, settled);
+    }
+
+    /// A part of this block. It keeps the Lamport counter, and so wins wherever the block did.
+    OwnClaim shrinkTo(IpPrefix part) {
+        return new OwnClaim(part, true, lamport, usableNanos, settled);
     }
 
     /// Only claims to fixed addresses start as tentative. A new block contains no address that
     /// another node could be using.
     Claim claim() {
-        return new Claim(prefix, lamport, !isBlock() && !settled);
+        return new Claim(prefix, lamport, !isBlock && !settled);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ContainerNetwork;
@@ -48,9 +49,39 @@ final class OwnClaims {
                 .toList();
     }
 
+    /// The isolated networks in which this node has a block.
+    List<ContainerNetwork> isolatedNetworks() {
+        return claims.values().stream()
+                .filter(OwnClaim::isBlock)
+                .map(block -> network.around(block.prefix().address()))
+                .filter(within -> !within.isCommon())
+                .distinct()
+                .toList();
+    }
+
+    /// How many addresses of a block, or of a part of one, can still be assigned.
+    long room(IpPrefix block, Set<IpAddress> unavailable) {
+        ContainerNetwork within = network.around(block.address());
+        return LongStream.rangeClosed(block.address().low(), block.last().low())
+                .mapToObj(address -> IpAddress.v4((int) address))
+                .filter(address -> within.isUsable(address) && !unavailable.contains(address))
+                .count();
+    }
+
+    /// The claim to exactly this prefix; null if there is none.
+    @Nullable OwnClaim get(IpPrefix prefix) {
+        return claims.get(prefix);
+    }
+
     /// The claim to exactly this address; null if there is none.
     @Nullable OwnClaim single(IpAddress address) {
         return claims.get(IpPrefix.of(address));
+    }
+
+    /// Whether this address is a block of its own.
+    boolean isSingleBlock(IpAddress address) {
+        OwnClaim single = single(address);
+        return single != null && single.isBlock();
     }
 
     /// The block that contains the address, or else the single claim to it.
@@ -132,6 +163,17 @@ final class OwnClaims {
         }
         AddressOwners owners = owners(others);
         claims.values().removeIf(own -> isLost(own, owners, others));
+        // A single address would win against the block around it, whose owner may be using it.
+        claims.values().removeIf(own -> isUnusedInPeerBlock(own, others, used));
+    }
+
+    private static boolean isUnusedInPeerBlock(
+            OwnClaim own, PeerClaims others, Collection<IpAddress> used) {
+        IpAddress address = own.prefix().address();
+        return own.isBlock()
+                && own.prefix().isSingle()
+                && !used.contains(address)
+                && others.isInBlock(address);
     }
 
     private boolean isLost(OwnClaim own, AddressOwners owners, PeerClaims others) {

@@ -50,8 +50,29 @@ final class PeerClaims {
         return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     }
 
-    boolean hasLiveMember() {
-        return members.stream().anyMatch(PeerClaims::isPresent);
+    /// The number of alive and suspect nodes.
+    int liveCount() {
+        return (int) members.stream().filter(PeerClaims::isPresent).count();
+    }
+
+    /// The alive and suspect nodes that claim no part of `subnet`.
+    List<NodeId> liveWithoutClaimIn(IpPrefix subnet) {
+        Set<NodeId> owners = new HashSet<>();
+        for (PeerClaim theirs : all) {
+            if (subnet.contains(theirs.claim.prefix())) {
+                owners.add(theirs.member.id());
+            }
+        }
+        return members.stream()
+                .filter(PeerClaims::isPresent)
+                .map(Member::id)
+                .filter(id -> !owners.contains(id))
+                .toList();
+    }
+
+    /// The number of claims inside `subnet`, including those of nodes that are gone.
+    int countIn(IpPrefix subnet) {
+        return (int) all.stream().filter(theirs -> subnet.contains(theirs.claim.prefix())).count();
     }
 
     long highestLamport() {
@@ -84,6 +105,11 @@ final class PeerClaims {
             }
         }
         return singles;
+    }
+
+    /// Whether another node claims a larger prefix that contains this address.
+    boolean isInBlock(IpAddress address) {
+        return taken().stream().anyMatch(prefix -> !prefix.isSingle() && prefix.contains(address));
     }
 
     /// Whether an alive or suspect node has a claim that contains all of `prefix`. Only such a node
