@@ -14,6 +14,7 @@ import warren.agent.container.Attacher;
 import warren.agent.container.ContainerRecovery;
 import warren.agent.container.Containers;
 import warren.agent.device.gateway.GatewayStep;
+import warren.agent.diagnostics.status.AddressShortage;
 import warren.agent.diagnostics.status.ContainerHealth;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.fastpath.steering.FastPathStep;
@@ -172,6 +173,8 @@ final class DataPlane implements Feature {
         registry.addFindings(
                 Check.CONTAINERS,
                 new ContainerHealth(core.host(), map, containers::unlinked)::problems);
+        AddressShortage shortage = new AddressShortage();
+        registry.addFindings(Check.CONTAINERS, () -> shortage.problems(map.get()));
     }
 
     /// A failed pass also explains why gossip cannot listen.

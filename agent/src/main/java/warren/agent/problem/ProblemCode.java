@@ -92,6 +92,7 @@ public enum ProblemCode {
 
     // Containers
     ADDRESS_CONFLICT(Impact.OTHER),
+    ADDRESSES_LOW(Impact.ADVISORY),
     CNI_FILES_MISSING(Impact.OTHER),
     CONTAINER_DOWN(Impact.CONTAINERS),
     CONTAINER_FIREWALL(Impact.CONTAINERS),

@@ -10,6 +10,7 @@ import warren.agent.map.NetworkMap;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
@@ -32,11 +33,12 @@ public record AddressTable(NetworkMap map) {
                     owner(member.record(), member.state().name().toLowerCase(Locale.ROOT), null));
         }
         ClusterDescriptor cluster = map.cluster();
+        ContainerNetwork common = cluster.network().common();
         return new AddressReport(
                 cluster.network().toString(),
                 NodeAddress.containers(cluster.id()).toString(),
-                cluster.network().common().size(),
-                claimed(),
+                common.size(),
+                NetworkUsage.of(map).getOrDefault(common, NetworkUsage.NONE).claimed(),
                 owners,
                 use.conflicts().stream().map(this::conflict).toList());
     }
@@ -63,22 +65,6 @@ public record AddressTable(NetworkMap map) {
                 NodeAddress.container(map.cluster().id(), prefix).toString(),
                 prefix.size(),
                 known == null ? null : (Long) known.in(prefix));
-    }
-
-    /// The number of claimed addresses of the common network: the addresses in blocks, plus the
-    /// single addresses outside any block.
-    private long claimed() {
-        List<IpPrefix> all = new ArrayList<>(map.blocks(map.own()));
-        map.peers().forEach(peer -> all.addAll(map.blocks(peer.record())));
-        List<IpPrefix> blocks = all.stream().filter(prefix -> !prefix.isSingle()).toList();
-        return all.stream()
-                .filter(prefix -> map.cluster().network().around(prefix.address()).isCommon())
-                .filter(
-                        it ->
-                                !it.isSingle()
-                                        || blocks.stream().noneMatch(block -> block.contains(it)))
-                .mapToLong(IpPrefix::size)
-                .sum();
     }
 
     private AddressConflict conflict(AddressPlan.Conflict conflict) {

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.status;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import warren.agent.map.NetworkMap;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpPrefix;
+
+/// How much of one network the nodes own: the addresses in blocks, plus the single addresses
+/// outside any block.
+///
+/// @param claimed by all nodes
+/// @param claimedByDead the part of `claimed` that dead nodes own
+record NetworkUsage(long claimed, long claimedByDead) {
+    static final NetworkUsage NONE = new NetworkUsage(0, 0);
+
+    /// The usage of each network in which a node owns addresses, the common network first. Takes
+    /// time in proportion to the number of claims.
+    static SortedMap<ContainerNetwork, NetworkUsage> of(NetworkMap map) {
+        Set<IpPrefix> owned = new HashSet<>(map.blocks(map.own()));
+        Set<IpPrefix> ofDead = new HashSet<>();
+        for (Member peer : map.peers()) {
+            List<IpPrefix> prefixes = map.blocks(peer.record());
+            owned.addAll(prefixes);
+            if (peer.state() == MemberState.DEAD) {
+                ofDead.addAll(prefixes);
+            }
+        }
+        OverlayNetwork overlay = map.cluster().network();
+        SortedMap<ContainerNetwork, NetworkUsage> usage =
+                new TreeMap<>(Comparator.comparingInt(ContainerNetwork::number));
+        for (IpPrefix prefix : owned) {
+            if (!isInsideAnother(prefix, owned, overlay)) {
+                usage.merge(
+                        overlay.around(prefix.address()),
+                        new NetworkUsage(
+                                prefix.size(), ofDead.contains(prefix) ? prefix.size() : 0),
+                        NetworkUsage::plus);
+            }
+        }
+        return usage;
+    }
+
+    private static boolean isInsideAnother(
+            IpPrefix prefix, Set<IpPrefix> owned, OverlayNetwork overlay) {
+        return IntStream.range(overlay.blockLength(), prefix.length())
+                .anyMatch(length -> owned.contains(new IpPrefix(prefix.address(), length)));
+    }
+
+    private NetworkUsage plus(NetworkUsage other) {
+        return new NetworkUsage(claimed + other.claimed, claimedByDead + other.claimedByDead);
+    }
+}
