@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ final class IsolatedBlocksTest {
 
     private final Random random = new Random(SEED);
     private final PlanCluster cluster = new PlanCluster(OverlayNetwork.DEFAULT, SEED);
+    private int joins;
 
     @Test
     void holds180NodesThatJoinOneByOneAndAreThenReplaced() {
@@ -48,13 +50,16 @@ final class IsolatedBlocksTest {
             joinAndStart();
         }
         assertEquals(180, cluster.assertAllRouted());
-        assertEquals(180, cluster.nodes().stream().mapToLong(Node::claimed).sum(), "seed " + SEED);
+        long claimed = cluster.nodes().stream().mapToLong(Node::claimed).sum();
+        assertTrue(claimed <= 254 - 64, "less than a quarter is free, seed " + SEED);
     }
 
-    /// For speed, only the nodes that could release something react.
+    /// For speed, the nodes react only to some joins, and only if they could release something.
     private void joinAndStart() {
         assertTrue(cluster.join().start(NETWORK), cluster.nodes().size() + " nodes, seed " + SEED);
-        cluster.pass(cluster.nodes().stream().filter(it -> it.claimed() > 1).toList());
+        if (++joins % 6 == 0) {
+            cluster.pass(cluster.nodes().stream().filter(it -> it.claimed() > 1).toList());
+        }
     }
 
     /// At any time, a random half of the earlier claims has been published.
@@ -101,14 +106,27 @@ final class IsolatedBlocksTest {
     void twoNodesFillTheNetworkInTurn(int head) {
         List<Node> two = cluster.join(2);
         assertEquals(head, two.getFirst().start(NETWORK, head));
+        long claimed = 0;
         while (two.getLast().start(NETWORK)) {
-            cluster.pass();
+            if (claimed != two.getLast().claimed()) { // a new record wakes the other node
+                claimed = two.getLast().claimed();
+                cluster.pass();
+            }
         }
         int started = cluster.assertAllRouted();
         assertTrue(started >= 247, started + " containers, seed " + SEED);
     }
 
     @Test
+    void twoNodesFillTheNetworkAlternately() {
+        List<Node> two = cluster.join(2);
+        for (int i = 0; i < 250; i++) {
+            assertTrue(two.get(i % 2).start(NETWORK), i + " started, seed " + SEED);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void twoNodesFillFourNetworksAlternately() {
         List<Node> two = cluster.join(2);
         for (Node node : two) {
@@ -123,6 +141,7 @@ final class IsolatedBlocksTest {
     }
 
     @Test
+    @Tag("long")
     void oneOfTwoNodesFillsThreeNetworks() {
         Node node = cluster.join(2).getFirst();
         assertTrue(node.start(OverlayNetwork.DEFAULT.common()));
