@@ -8,6 +8,7 @@ tests:
     input_series:
       - {series: 'up{job="warren", instance="a"}', values: 0x5}
       - {series: 'up{job="warren", instance="b"}', values: 1 1 0 1}
+      - {series: 'up{job="warren", instance="c", ephemeral="true"}', values: 0x5}
       - {series: 'up{job="other", instance="a"}', values: 0x5}
     alert_rule_test:
       - {alertname: WarrenAgentDown, eval_time: 1m, exp_alerts: []}
@@ -138,6 +139,22 @@ tests:
           - exp_labels: {severity: warning, cluster: one}
             exp_annotations:
               summary: Nodes of cluster one have claimed 95% of its addresses.
+
+  - name: a full network alerts once for the cluster
+    interval: 1m
+    input_series:
+      - {series: 'warren_node_info{instance="a", cluster="one"}', values: 1x60}
+      - {series: 'warren_node_info{instance="b", cluster="one"}', values: 1x60}
+      - {series: 'warren_problems{instance="a", code="addresses-low"}', values: 1x60}
+      - {series: 'warren_problems{instance="b", code="addresses-low"}', values: 1x60}
+    alert_rule_test:
+      - {alertname: WarrenAdvisory, eval_time: 60m, exp_alerts: []}
+      - alertname: WarrenNetworkFull
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: info, cluster: one}
+            exp_annotations:
+              summary: A network of cluster one is nearly full. Run `warren status` to see which.
 
   - name: a burst and a trickle of drops do not alert
     interval: 1m

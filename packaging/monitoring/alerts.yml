@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Prometheus alert rules for Warren. WarrenAgentDown expects the scrape job to be named "warren".
+# Prometheus alert rules for Warren. WarrenAgentDown expects the scrape job to be named "warren",
+# and ignores targets with the label ephemeral="true".
 groups:
   - name: warren
     rules:
       - alert: WarrenAgentDown
-        expr: up{job="warren"} == 0
+        expr: up{job="warren", ephemeral!="true"} == 0
         for: 2m
         labels:
           severity: critical
@@ -54,7 +55,7 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there for the remedy."
 
       - alert: WarrenAdvisory
-        expr: warren_problems{code=~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|share-empty|trust-mismatch|unknown-label"} > 0
+        expr: warren_problems{code=~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|share-empty|trust-mismatch|unknown-label", code!="addresses-low"} > 0
         for: 1h
         labels:
           severity: info
@@ -68,6 +69,15 @@ groups:
           severity: warning
         annotations:
           summary: "Nodes of cluster {{ $labels.cluster }} have claimed {{ $value | humanizePercentage }} of its addresses."
+
+      # Every node reports a full network.
+      - alert: WarrenNetworkFull
+        expr: max by (cluster) (warren_problems{code="addresses-low"} * on (job, instance) group_left (cluster) warren_node_info) > 0
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "A network of cluster {{ $labels.cluster }} is nearly full. Run `warren status` to see which."
 
       - alert: WarrenTunnelDrops
         expr: rate(warren_tunnel_dropped_packets_total[5m]) > 100

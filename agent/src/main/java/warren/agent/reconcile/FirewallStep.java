@@ -145,9 +145,11 @@ public final class FirewallStep {
         ClusterDescriptor cluster = map.cluster();
         List<UnusedAddresses.Block> blocks = new ArrayList<>();
         for (IpPrefix block : map.blocks(map.own())) {
-            if (!block.isSingle()) { // a single address is released with its container
-                List<IpPrefix> network =
-                        cluster.network().around(block.address()).prefixes(cluster.id());
+            ContainerNetwork around = cluster.network().around(block.address());
+            // On the default network, a single address is released with its container. On an
+            // isolated one, it may be a block that the node keeps.
+            if (!block.isSingle() || !around.isCommon()) {
+                List<IpPrefix> network = around.prefixes(cluster.id());
                 blocks.add(new UnusedAddresses.Block(block, network.getFirst()));
                 blocks.add(
                         new UnusedAddresses.Block(

@@ -157,14 +157,16 @@ class EphemeralNodesTest {
 
     @Test
     void aMemberThatWasOffForHoursDoesNotTakeAReusedAddressAway() throws IOException {
+        agents.join("c", a);
         Agent runner = runner(Duration.ofMinutes(10));
         b.powerOff();
         agents.destroy(runner);
         pass(75 * 60);
         a.attach(ADDRESS);
-        a.restart();
+        for (Agent agent : agents.all()) {
+            agent.restart();
+        }
 
-        b.restart();
 
         for (int second = 0; second < 45; second++) {
             pass(1);
@@ -172,7 +174,7 @@ class EphemeralNodesTest {
                     problems(a).contains("address-conflict"),
                     "after " + second + " s, seed " + seed);
         }
-        assertEquals(Map.of("a", "alive"), b.peerStates(), "seed " + seed);
+        assertEquals(Map.of("a", "alive", "c", "alive"), b.peerStates(), "seed " + seed);
     }
 
     @Test

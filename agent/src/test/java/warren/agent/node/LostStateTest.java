@@ -210,6 +210,7 @@ class LostStateTest {
                     Files.writeString(a.file(name), "A".repeat(43) + "= 192.0.2.1:4000\n");
             case "entry-points" ->
                     Files.writeString(a.file(name), b.saved().own().id() + " wss://b.example\n");
+            case "absences" -> Files.writeString(a.file(name), "0".repeat(20) + " 4 DROPPED 1\n");
             case "flat-overlay" -> Files.writeString(a.file(name), cluster + "\n");
             case "key-owners" ->
                     files.saveKeyOwners(

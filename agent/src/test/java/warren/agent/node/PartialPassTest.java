@@ -17,6 +17,7 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.TrustRequest;
 import warren.control.api.Routes;
+import warren.net.IpPrefix;
 
 /// What must not wait for the next periodic full pass.
 @ExtendWith(FastCurves.class)
@@ -70,6 +71,17 @@ class PartialPassTest {
         assertEquals(
                 "inactive: it would bypass the forward rules in inet own forward",
                 node.call(Routes.FAST_PATH).summary());
+    }
+
+    @Test
+    void connectionsToAnUnusedSingleAddressOfAnIsolatedNetworkAreRefused() throws IOException {
+        Agent c = agents.join("c", a);
+
+        c.attach("10.100.200.9");
+        agents.pass(Duration.ofSeconds(1));
+
+        List<IpPrefix> refused = c.host().filter().rules().unused().blocks().stream().map(it -> it.prefix()).toList();
+        assertTrue(refused.contains(IpPrefix.parse("10.100.200.9/32")), refused::toString);
     }
 
     @Test

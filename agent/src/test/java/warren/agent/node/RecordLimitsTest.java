@@ -65,7 +65,7 @@ final class RecordLimitsTest {
     @Test
     void aFullRecordRefusesAddressesAndTrustButStillRotates() throws IOException {
         Agents.Agent a = agents.new Agent("a");
-        a.daemon().init(new InitRequest("a", null, endpoints(190)));
+        a.daemon().init(new InitRequest("a", null, endpoints(188)));
         Daemon node = a.daemon();
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         assertTooLong(

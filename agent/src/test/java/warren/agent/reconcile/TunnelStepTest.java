@@ -51,6 +51,12 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Map;
+import java.util.Set;
+import warren.agent.map.SelectedPath;
+import warren.agent.map.TunnelHealth;
 
 class TunnelStepTest {
     private static final ClusterId CLUSTER = new ClusterId(0x1122334455L);
@@ -228,6 +234,20 @@ class TunnelStepTest {
         assertEquals(25, desiredPeers(peer).getFirst().persistentKeepalive());
         step.ensure(kernel.snapshot());
         assertEquals(0, desiredPeers(peer).getFirst().persistentKeepalive());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ALIVE, 25", "SUSPECT, 25", "DEAD, 0", "FORGOTTEN, 0"})
+    void aNodeBehindNatSendsNoKeepalivesToAVanishedPeer(MemberState state, int seconds) {
+        Member alive = member(key(7));
+        Member peer = new Member(alive.record(), alive.address(), state, 0);
+        var throughNat = new PathSnapshot.Path(new SelectedPath.Direct(List.of(), 1420), null, null, true, false, Set.of(), false, TunnelHealth.PRESUMED, null);
+        PathSnapshot paths = new PathSnapshot(Map.of(peer.id(), throughNat), List.of(), null);
+        NetworkMap map = NetworkMap.of(DESCRIPTOR, map(peer).view(), paths, LocalState.NONE);
+
+        DesiredPeer desired = step.desiredPeers(map, _ -> Contact.NONE, Instant.now(), 0).getFirst();
+
+        assertEquals(seconds, desired.persistentKeepalive());
     }
 
     /// The allowed IPs of the one peer there is after a pass.
