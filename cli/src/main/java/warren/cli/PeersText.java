@@ -63,8 +63,7 @@ final class PeersText {
     }
 
     /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead. The
-    /// tunnel
-    /// keeps that endpoint while the path is down.
+    /// tunnel keeps that endpoint while the path is down.
     static @Nullable String shownEndpoint(PathInfo path, @Nullable String endpoint) {
         boolean loopback =
                 endpoint != null

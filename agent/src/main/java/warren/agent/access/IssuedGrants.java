@@ -81,8 +81,7 @@ final class IssuedGrants {
     }
 
     /// Drops the grants of nodes that can never return, and of the earliest dropped holders if
-    /// there
-    /// are too many. The next change saves that.
+    /// there are too many. The next change saves that.
     ///
     /// @param unknown nodes that are not in the member table
     void discard(Predicate<NodeId> gone, Predicate<NodeId> unknown) {

@@ -148,6 +148,11 @@ public final class Containers {
         return plan.claims();
     }
 
+    /// See [AddressPlan#setEphemeral].
+    public void setEphemeral(boolean ephemeral) {
+        plan.setEphemeral(ephemeral);
+    }
+
     /// See [AddressPlan#limitClaims].
     public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
         plan.limitClaims(recordExcess);

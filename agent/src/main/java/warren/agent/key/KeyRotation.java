@@ -247,8 +247,7 @@ public final class KeyRotation {
                         gossip.view(),
                         contacts,
                         peer -> confirmed.test(peer, keys),
-                        host.instant(),
-                        host.nanoTime());
+                        host.instant());
         long waitedNanos = host.nanoTime() - announced.announcedNanos;
         if (blocker != null && waitedNanos < reason.timeout.toNanos()) {
             String limit =

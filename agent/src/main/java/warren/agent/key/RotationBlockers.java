@@ -52,15 +52,10 @@ final class RotationBlockers {
             MembersView view,
             Function<NodeId, Contact> contacts,
             Predicate<NodeId> confirmed,
-            Instant now,
-            long nowNanos) {
+            Instant now) {
         List<String> unconfirmed =
                 view.members().stream()
                         .filter(each -> isActive(contacts.apply(each.id()), now))
-                        .filter(
-                                each ->
-                                        !hasVanished(
-                                                each, contacts.apply(each.id()), now, nowNanos))
                         .filter(each -> !confirmed.test(each.id()))
                         .map(each -> each.record().name())
                         .toList();
@@ -69,14 +64,6 @@ final class RotationBlockers {
                 : "no confirmation of the next key from "
                         + NameList.of(unconfirmed, NAMED)
                         + "; check that the agent runs there, and on any relay in between";
-    }
-
-    /// Whether the peer is ephemeral, and its tunnel has sent nothing since it was declared dead.
-    private static boolean hasVanished(Member peer, Contact contact, Instant now, long nowNanos) {
-        return peer.record().isEphemeral()
-                && peer.state().hasDied()
-                && contact.lastReceived()
-                        .isBefore(now.minusNanos(nowNanos - peer.stateSinceNanos()));
     }
 
     private static boolean isActive(Contact contact, Instant now) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import warren.cluster.node.NodeId;
 /// ```
 /// ID SEQUENCE STATE SECONDS         how long a member has been dead, left or forgotten
 /// ID SEQUENCE DROPPED INCARNATION   a member whose tombstone is gone
+/// ID SEQUENCE EXPIRED INCARNATION   the same, for an ephemeral member that did not leave
 /// ```
 ///
 /// The time during which the agent is stopped does not count, so no change of the wall clock can
@@ -39,6 +41,7 @@ final class AbsencesFile {
     private static final Pattern LINE =
             Pattern.compile("([0-9a-f]{20}) (\\d{1,19}) ([A-Z]+) (\\d{1,9})");
     private static final String DROPPED = "DROPPED";
+    private static final String EXPIRED = "EXPIRED";
 
     /// The most that a crash takes from the durations.
     private static final long SAVE_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -79,16 +82,15 @@ final class AbsencesFile {
             }
         }
         gossip.restore(nodes, absentFor, clock.getAsLong());
-        gossip.restoreDroppedMembers(
-                lines.entrySet().stream()
-                        .filter(line -> line.getKey().state.equals(DROPPED))
-                        .map(
-                                line ->
-                                        new DroppedMember(
-                                                line.getKey().id,
-                                                line.getKey().sequence,
-                                                line.getValue()))
-                        .toList());
+        List<DroppedMember> dropped = new ArrayList<>();
+        lines.forEach(
+                (key, incarnation) -> {
+                    boolean expired = key.state.equals(EXPIRED);
+                    if (expired || key.state.equals(DROPPED)) {
+                        dropped.add(new DroppedMember(key.id, key.sequence, incarnation, expired));
+                    }
+                });
+        gossip.restoreDroppedMembers(dropped);
     }
 
     /// The lines up to the first damaged one, in order.
@@ -152,7 +154,8 @@ final class AbsencesFile {
         }
         for (DroppedMember member : content.dropped) {
             text.append(
-                    new Key(member.id(), member.sequence(), DROPPED).line(member.incarnation()));
+                    new Key(member.id(), member.sequence(), member.expired() ? EXPIRED : DROPPED)
+                            .line(member.incarnation()));
         }
         try {
             if (text.isEmpty()) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.store.PendingPeer;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 
@@ -32,6 +33,22 @@ public final class NodeLookup {
             }
         }
         throw unknown(wanted);
+    }
+
+    /// Finds a member from before a migration, but only by its full ID, which `status` prints: a
+    /// current member may have the same name.
+    public static @Nullable PendingPeer findPending(String id, GossipLoop gossip) {
+        return gossip.pendingPeers().stream()
+                .filter(peer -> peer.id().toString().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Like [#find], but repeating the eviction of `Web` must not remove `web`.
+    public static Member findToRemove(String wanted, GossipLoop gossip) throws RefusedException {
+        boolean evicted =
+                gossip.keyring().evictions().stream().anyMatch(it -> it.name().equals(wanted));
+        return evicted ? findExactly(wanted, gossip.view()) : find(wanted, gossip.view());
     }
 
     public static Member findExactly(String wanted, MembersView view) throws RefusedException {

@@ -3,14 +3,18 @@ package warren.agent.member;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.cluster.secret.Epochs;
 import warren.cluster.secret.SecretSchedule;
-import warren.cluster.store.PendingPeer;
 import warren.control.SecretStatus;
 
 /// The thread `secret-rotation`, which carries out a [SecretSchedule]. Thread-safe.
@@ -19,15 +23,22 @@ public final class SecretRotator {
 
     private final Host host;
     private final GossipLoop gossip;
+    private final Predicate<NodeId> carriesTraffic;
     private final SecretAgeFile file;
     private final @Nullable Duration interval;
     private final Loop loop;
     private @Nullable SecretSchedule schedule;
     private volatile SecretStatus.@Nullable Schedule status;
 
+    /// @param carriesTraffic whether the tunnel to a member works, with or without its agent
     /// @param interval null if scheduled rotation is off
     public SecretRotator(
-            Host host, NodeFiles files, GossipLoop gossip, @Nullable Duration interval) {
+            Host host,
+            NodeFiles files,
+            GossipLoop gossip,
+            Predicate<NodeId> carriesTraffic,
+            @Nullable Duration interval) {
+        this.carriesTraffic = carriesTraffic;
         this.host = host;
         this.gossip = gossip;
         this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
@@ -60,9 +71,21 @@ public final class SecretRotator {
         return status;
     }
 
+    /// Whether the next rotation would disconnect the containers of an ephemeral node whose agent
+    /// is stopped. Its tunnel works only while this node holds a secret that it has.
+    private boolean wouldBeCutOff(Member member) {
+        return member.isAbsentEphemeral()
+                && gossip.keyring().missed(member.record().content().epochs()) == Epochs.KEPT - 1
+                && carriesTraffic.test(member.id());
+    }
+
     private long check(long nowNanos) throws IOException {
         int tag = gossip.keyring().newest().tag();
-        List<String> missing = gossip.pendingPeers().stream().map(PendingPeer::name).toList();
+        List<String> missing = new ArrayList<>();
+        gossip.pendingPeers().forEach(peer -> missing.add(peer.name()));
+        gossip.view().members().stream()
+                .filter(this::wouldBeCutOff)
+                .forEach(member -> missing.add(member.record().name()));
         SecretSchedule.Decision decision =
                 Objects.requireNonNull(schedule)
                         .advance(tag, gossip.view().members(), missing, nowNanos);

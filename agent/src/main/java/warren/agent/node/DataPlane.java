@@ -80,6 +80,7 @@ final class DataPlane implements Feature {
         containers = loadContainers(core, attacher);
         RuntimeBackup backup = RuntimeBackup.in(config.runDirectory());
         access = new AccessControl(core.files().directory(), backup, core.self(), host.random());
+        containers.setEphemeral(core.saved().settings().forgetAfter() != null);
         containers.avoid(gossip::pendingPeers);
         containers.withhold(() -> access.granted(map.get()));
         keyOwners = new KeyOwners(core.files());

@@ -2,12 +2,6 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.status.DuplicateNodes;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.diagnostics.status.VersionReport;
@@ -15,23 +9,17 @@ import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
-import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NodeLookup;
-import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.RefusedException;
 import warren.control.SecretStatus;
-import warren.control.api.ForgetRequest;
 import warren.control.api.Routes;
 
-/// Implements `warren secret`, `evict` and `forget`. Thread-safe.
+/// Implements `warren secret` and `evict`. Thread-safe.
 record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) implements Feature {
     @Override
     public void register(Registry registry) {
@@ -40,9 +28,6 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
         registry.addRoute(Routes.LAGGING_NODES, _ -> report.laggingNodes());
         registry.addRoute(Routes.ROTATE_SECRET, _ -> rotate());
         registry.addRoute(Routes.EVICT, this::evict);
-        registry.addRoute(
-                Routes.FORGET, request -> forgetNamed(List.of(request.node())).getFirst());
-        registry.addRoute(Routes.FORGET_MANY, this::forgetMany);
         registry.addFindings(Check.MEMBER, core.rejoiner()::problems);
         registry.addFindings(
                 Check.MEMBER,
@@ -61,108 +46,14 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
 
     private NodeRef evict(NodeRequest request) throws IOException {
         core.rejoiner().requireMember();
-        PendingPeer pending = pendingPeer(request.node());
+        PendingPeer pending = NodeLookup.findPending(request.node(), core.gossip());
         if (pending != null) {
             core.gossip().secrets().evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
         }
-        Member member = named(request.node());
+        Member member = NodeLookup.findToRemove(request.node(), core.gossip());
         core.gossip().secrets().evict(member.id(), member.record().name());
         reconciler.passNow();
         return new NodeRef(member.record().name(), member.id().toString());
-    }
-
-    private List<NodeRef> forgetMany(ForgetRequest request) throws IOException {
-        Long seconds = request.deadForSeconds();
-        if (request.nodes().isEmpty() == (seconds == null)) {
-            throw Refusal.of("give either nodes or deadForSeconds", null);
-        }
-        if (seconds != null && seconds < 1) {
-            throw Refusal.of("deadForSeconds must be at least 1", null);
-        }
-        return seconds == null ? forgetNamed(request.nodes()) : forget(deadFor(seconds));
-    }
-
-    /// Forgets no node unless all the names are those of dead nodes.
-    private List<NodeRef> forgetNamed(List<String> names) throws IOException {
-        Map<NodeId, String> dead = new LinkedHashMap<>();
-        for (String name : names) {
-            PendingPeer pending = pendingPeer(name);
-            if (pending != null) {
-                dead.put(pending.id(), pending.name());
-                continue;
-            }
-            Member member = named(name);
-            if (!member.state().hasDied()) {
-                throw notDead(member);
-            }
-            dead.put(member.id(), member.record().name());
-        }
-        List<NodeRef> forgotten = forget(dead);
-        if (forgotten.isEmpty()) {
-            throw Refusal.of(
-                    String.join(", ", dead.values())
-                            + " answered just now, and only dead nodes can be forgotten",
-                    null);
-        }
-        return forgotten;
-    }
-
-    /// The names of the nodes that have been dead this long. A node whose agent is stopped is left
-    /// out while its tunnel works, because forgetting it would disconnect its containers.
-    private Map<NodeId, String> deadFor(long seconds) {
-        NetworkMap map = core.map().get();
-        Map<NodeId, String> dead = new LinkedHashMap<>();
-        for (Member peer : map.peers()) {
-            long deadNanos = core.host().nanoTime() - peer.stateSinceNanos();
-            if (peer.state() == MemberState.DEAD
-                    && TimeUnit.NANOSECONDS.toSeconds(deadNanos) >= seconds
-                    && !map.carriesTraffic(peer.id())) {
-                dead.put(peer.id(), peer.record().name());
-            }
-        }
-        return dead;
-    }
-
-    /// Returns the nodes that were still dead, and so have been forgotten.
-    private List<NodeRef> forget(Map<NodeId, String> names) throws IOException {
-        Set<NodeId> forgotten = core.gossip().forget(names.keySet());
-        reconciler.passNow();
-        return names.entrySet().stream()
-                .filter(node -> forgotten.contains(node.getKey()))
-                .map(node -> new NodeRef(node.getValue(), node.getKey().toString()))
-                .toList();
-    }
-
-    /// Only by its full ID, which `status` prints: a current member may have the same name.
-    private @Nullable PendingPeer pendingPeer(String id) {
-        return core.gossip().pendingPeers().stream()
-                .filter(peer -> peer.id().toString().equals(id))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static RefusedException notDead(Member member) {
-        String name = member.record().name();
-        if (member.state() == MemberState.ALIVE) {
-            return Refusal.of(
-                    name + " is alive, and only dead nodes can be forgotten",
-                    "run `warren leave` on that node, or `warren evict` on this one");
-        }
-        return member.state() == MemberState.LEFT
-                ? Refusal.of(name + " has already left", null)
-                : Refusal.of(
-                        name + " does not answer, but is not known to be dead yet",
-                        "try again in ten seconds");
-    }
-
-    /// Repeating the eviction of `Web` must not remove `web`.
-    private Member named(String wanted) throws RefusedException {
-        boolean evicted =
-                core.gossip().keyring().evictions().stream()
-                        .anyMatch(it -> it.name().equals(wanted));
-        return evicted
-                ? NodeLookup.findExactly(wanted, core.gossip().view())
-                : NodeLookup.find(wanted, core.gossip().view());
     }
 }

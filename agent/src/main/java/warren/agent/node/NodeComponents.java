@@ -106,7 +106,12 @@ final class NodeComponents {
         clock = new ClockWatch(host, dataPlane.keyRotation::clockWentBack);
         joins = new JoinFeature(core, dataPlane.publisher, new Listener());
         secretRotator =
-                new SecretRotator(host, files, gossip, services.secretRotation().orElse(null));
+                new SecretRotator(
+                        host,
+                        files,
+                        gossip,
+                        id -> core.map().get().carriesTraffic(id),
+                        services.secretRotation().orElse(null));
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, overlap);
         routes = new RouteHealth(host, cluster, overlap);
@@ -129,6 +134,7 @@ final class NodeComponents {
     private List<Feature> features() {
         return List.of(
                 new MemberFeature(core, reconciler, report),
+                new ForgetFeature(core, reconciler),
                 new TrustFeature(core, dataPlane.trusted, reconciler),
                 dataPlane,
                 new KeyFeature(core, dataPlane.keyRotation, reconciler),

@@ -31,8 +31,7 @@ final class DeadPeerSweep {
     private static final int MAX_PER_STEP = 500;
 
     /// The same for endpoints on a link of this host. A probe to a dead one occupies an entry of
-    /// the
-    /// kernel's neighbour table for three seconds, and the table holds 1024 entries by default.
+    /// the kernel's neighbour table for three seconds, and the table holds 1024 entries by default.
     private static final int MAX_ON_LINK_PER_STEP = 125;
 
     private record Target(Peer peer, Endpoint at) {}

@@ -8,7 +8,10 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.key.KeyRotation;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
 
 /// Updates the tunnel's key and peers, with the paths that path discovery selects from the
@@ -24,9 +27,19 @@ public record PeerStep(
     /// @param planned the map for which the ruleset is loaded
     void update(NetworkMap planned, HostNetwork underlay) throws IOException {
         paths.setMembers(map.withMembersOf(planned), underlay);
-        keyRotation.advance(paths::contact, tunnel::useKey);
+        keyRotation.advance(this::contactForRotation, tunnel::useKey);
         NetworkMap applied = apply(planned);
         paths.applied(applied, map.get().own()); // a rotation may just have changed the record
+    }
+
+    /// A rotation waits for the peers that sent packets lately, but not for an ephemeral peer whose
+    /// tunnel has failed its check since.
+    private Contact contactForRotation(NodeId id) {
+        NetworkMap now = map.get();
+        Member peer = now.member(id);
+        boolean vanished =
+                peer != null && peer.isAbsentEphemeral() && now.tunnelHealth(id).isFailure();
+        return vanished ? Contact.NONE : paths.contact(id);
     }
 
     /// Repeats the handshakes of a key switch that are due. That cannot wait for a pass, so it

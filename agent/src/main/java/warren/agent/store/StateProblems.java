@@ -29,8 +29,7 @@ public final class StateProblems {
     }
 
     /// The default settings take only the name and the timeout from the record. It does not
-    /// distinguish configured
-    /// endpoints from detected ones.
+    /// distinguish configured endpoints from detected ones.
     static Finding settings(Path file, @Nullable String what, NodeRecord own) {
         byte[] defaults =
                 new NodeSettings(own.name(), List.of(), List.of(), List.of(), own.forgetAfter())

@@ -24,6 +24,7 @@ import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
+import warren.control.NodeRequest;
 import warren.control.PeerCount;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
@@ -106,7 +107,7 @@ class EphemeralNodesTest {
     void aVanishedNodeDelaysNoRotation() throws IOException {
         a.configure("secret-rotation = 2m");
         agents.destroy(runner(Duration.ofDays(1)));
-        pass(15);
+        pass(20);
 
         String key = a.key().publicKey();
         a.daemon().call(Routes.ROTATE_KEY);
@@ -167,7 +168,6 @@ class EphemeralNodesTest {
             agent.restart();
         }
 
-
         for (int second = 0; second < 45; second++) {
             pass(1);
             assertFalse(
@@ -175,6 +175,104 @@ class EphemeralNodesTest {
                     "after " + second + " s, seed " + seed);
         }
         assertEquals(Map.of("a", "alive", "c", "alive"), b.peerStates(), "seed " + seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {600, 4000})
+    void aLaterRecordFromAPartitionDoesNotTakeAReusedAddressAway(int seconds) throws IOException {
+        Agent c = agents.join("c", a);
+        Agent runner = runner(Duration.ofMinutes(2));
+        agents.cutOff(c, runner);
+        pass(30);
+        runner.restart();
+        pass(20);
+        agents.destroy(runner);
+        pass(seconds);
+        b.attach(ADDRESS);
+
+        agents.unite();
+
+        for (int second = 0; second < 160; second++) {
+            pass(1);
+            assertFalse(
+                    problems(b).contains("address-conflict"),
+                    "after " + second + " s, seed " + seed);
+        }
+        assertEquals(Map.of("a", "alive", "b", "alive"), c.peerStates(), "seed " + seed);
+    }
+
+    @Test
+    void workersReturnAfterThePermanentNodesRotatedDuringALongPartition() throws IOException {
+        Agent first = runner(TIMEOUT);
+        Agent second = agents.joinEphemeral("second", a, TIMEOUT);
+        a.attach();
+        second.attach();
+        pass(20);
+        agents.cutOff(first, second);
+        pass(4000);
+        a.daemon().call(Routes.ROTATE_SECRET);
+        pass(20);
+
+        agents.unite();
+        pass(180);
+
+        assertEquals(List.of(), agents.unreachable(), "seed " + seed);
+        assertEquals(List.of(), problems(first), "seed " + seed);
+        assertEquals(List.of(), problems(second), "seed " + seed);
+    }
+
+    @Test
+    void anEvictionLocksOutNodesThatExpiredEarlier() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        agents.cutOff(runner);
+        pass(4000);
+        a.daemon().call(Routes.EVICT, new NodeRequest("b"));
+        agents.destroy(b);
+
+        agents.unite();
+        pass(180);
+
+        assertEquals(Map.of(), a.peerStates());
+        assertEquals(1, runner.daemon().call(Routes.SECRET).epoch());
+    }
+
+    @Test
+    void restartsOfAllAgentsDoNotPreventExpiry() throws IOException {
+        agents.destroy(runner(Duration.ofMinutes(10)));
+        for (int round = 0; round < 2; round++) {
+            pass(250);
+            a.restart();
+            b.restart();
+        }
+
+        pass(150);
+
+        assertEquals(Map.of("b", "alive"), a.peerStates());
+    }
+
+    @Test
+    void rotationsDoNotCutOffANodeWhoseAgentIsStopped() throws IOException {
+        a.configure("secret-rotation = 2m");
+        a.attach();
+        runner(TIMEOUT).kill();
+
+        pass(900);
+        String key = a.key().publicKey();
+        a.daemon().call(Routes.ROTATE_KEY);
+        pass(30);
+
+        assertEquals(key, a.key().publicKey());
+        assertEquals(4, a.daemon().call(Routes.SECRET).epoch());
+        assertEquals(List.of(), agents.unreachable(), "seed " + seed);
+    }
+
+    @Test
+    void aRunnerTakesOneAddressOfAnIsolatedNetwork() throws IOException {
+        Agent runner = agents.joinEphemeral("runner", a, TIMEOUT);
+
+        runner.attach("10.100.200.0/24");
+
+        assertTrue(runner.daemon().status().node().blocks().contains(runner.container() + "/32"));
     }
 
     @Test

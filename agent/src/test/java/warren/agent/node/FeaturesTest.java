@@ -22,7 +22,13 @@ class FeaturesTest {
             RouteTable registered =
                     agents.init("a").daemon().running().components().registry.routes();
             assertEquals(
-                    List.of("/v1/init", "/v1/join", "/v1/join/ephemeral", "/v1/leave", "/v1/status", "/v1/doctor"),
+                    List.of(
+                            "/v1/init",
+                            "/v1/join",
+                            "/v1/join/ephemeral",
+                            "/v1/leave",
+                            "/v1/status",
+                            "/v1/doctor"),
                     Routes.all().stream()
                             .filter(it -> !registered.has(it))
                             .map(it -> it.path())

@@ -80,7 +80,10 @@ class PartialPassTest {
         c.attach("10.100.200.9");
         agents.pass(Duration.ofSeconds(1));
 
-        List<IpPrefix> refused = c.host().filter().rules().unused().blocks().stream().map(it -> it.prefix()).toList();
+        List<IpPrefix> refused =
+                c.host().filter().rules().unused().blocks().stream()
+                        .map(it -> it.prefix())
+                        .toList();
         assertTrue(refused.contains(IpPrefix.parse("10.100.200.9/32")), refused::toString);
     }
 

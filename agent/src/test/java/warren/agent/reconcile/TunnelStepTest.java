@@ -12,16 +12,22 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
+import warren.agent.map.SelectedPath;
+import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.peer.Contact;
 import warren.agent.store.NodeFiles;
@@ -51,12 +57,6 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Map;
-import java.util.Set;
-import warren.agent.map.SelectedPath;
-import warren.agent.map.TunnelHealth;
 
 class TunnelStepTest {
     private static final ClusterId CLUSTER = new ClusterId(0x1122334455L);
@@ -241,11 +241,22 @@ class TunnelStepTest {
     void aNodeBehindNatSendsNoKeepalivesToAVanishedPeer(MemberState state, int seconds) {
         Member alive = member(key(7));
         Member peer = new Member(alive.record(), alive.address(), state, 0);
-        var throughNat = new PathSnapshot.Path(new SelectedPath.Direct(List.of(), 1420), null, null, true, false, Set.of(), false, TunnelHealth.PRESUMED, null);
+        var throughNat =
+                new PathSnapshot.Path(
+                        new SelectedPath.Direct(List.of(), 1420),
+                        null,
+                        null,
+                        true,
+                        false,
+                        Set.of(),
+                        false,
+                        TunnelHealth.PRESUMED,
+                        null);
         PathSnapshot paths = new PathSnapshot(Map.of(peer.id(), throughNat), List.of(), null);
         NetworkMap map = NetworkMap.of(DESCRIPTOR, map(peer).view(), paths, LocalState.NONE);
 
-        DesiredPeer desired = step.desiredPeers(map, _ -> Contact.NONE, Instant.now(), 0).getFirst();
+        DesiredPeer desired =
+                step.desiredPeers(map, _ -> Contact.NONE, Instant.now(), 0).getFirst();
 
         assertEquals(seconds, desired.persistentKeepalive());
     }

@@ -86,6 +86,8 @@ public final class AddressPlan {
     /// address is not reused at once.
     private long cursor;
 
+    private boolean ephemeral;
+
     public AddressPlan(OverlayNetwork network, NodeId self, RandomGenerator random) {
         this.network = network;
         this.self = self;
@@ -100,6 +102,12 @@ public final class AddressPlan {
     /// @param recordExcess the [RecordBudget#excess] of the record with the given claims
     public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
         excess = recordExcess;
+    }
+
+    /// Sets whether this node is ephemeral. Such a node claims only what it needs of an isolated
+    /// network.
+    public void setEphemeral(boolean isEphemeral) {
+        ephemeral = isEphemeral;
     }
 
     /// Restores what [#toBytes()] saved; the node relies on these claims at once.
@@ -466,7 +474,7 @@ public final class AddressPlan {
             return FreeSpace.of(within, claims, others).choose(random);
         }
         long served = used(within) + room(within, unavailable(others));
-        return new IsolatedSpace(within, self, claims, others).choose(served, random);
+        return new IsolatedSpace(within, self, ephemeral, claims, others).choose(served, random);
     }
 
     private Allocation.Refused exhaustion(ContainerNetwork within, PeerClaims others) {
@@ -536,7 +544,7 @@ public final class AddressPlan {
         if (surplus <= 0) {
             return;
         }
-        IsolatedSpace space = new IsolatedSpace(within, self, claims, others);
+        IsolatedSpace space = new IsolatedSpace(within, self, ephemeral, claims, others);
         if (space.isCrowded()) {
             long limit = space.blockSize(peak, surplus);
             blockRelease.shrink(

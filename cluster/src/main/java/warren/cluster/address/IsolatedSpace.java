@@ -17,6 +17,7 @@ import warren.net.IpPrefix;
 final class IsolatedSpace {
     private final ContainerNetwork network;
     private final NodeId self;
+    private final boolean ephemeral;
     private final FreeSpace space;
     private final long free;
 
@@ -26,7 +27,13 @@ final class IsolatedSpace {
     /// The live nodes that have no claim in the network, possibly including this one; sorted.
     private final List<NodeId> withoutClaim;
 
-    IsolatedSpace(ContainerNetwork network, NodeId self, OwnClaims own, PeerClaims others) {
+    IsolatedSpace(
+            ContainerNetwork network,
+            NodeId self,
+            boolean ephemeral,
+            OwnClaims own,
+            PeerClaims others) {
+        this.ephemeral = ephemeral;
         this.network = network;
         this.self = self;
         this.space = FreeSpace.of(network, own, others);
@@ -48,7 +55,8 @@ final class IsolatedSpace {
     /// The number of addresses in this node's next block, a power of two. It is the larger of:
     ///
     /// - an equal share for every live node. The shares fill at most half of the network, which
-    ///   leaves room for nodes that join later or need more;
+    ///   leaves room for nodes that join later or need more. An ephemeral node gets no share,
+    ///   because it will probably vanish and then cannot give back what it does not need;
     /// - twice the node's demand, scaled by the part of the network that is free. A busy node thus
     ///   needs few claims, and seldom waits for one.
     ///
@@ -56,7 +64,7 @@ final class IsolatedSpace {
     /// @param surplus addresses that the node holds without needing them, which count as free
     long blockSize(long demand, long surplus) {
         long available = free + surplus;
-        long equalShare = Math.min(network.size() / 2, available) / nodes;
+        long equalShare = ephemeral ? 0 : Math.min(network.size() / 2, available) / nodes;
         long growth = 2 * demand * available / network.size();
         long largest = Math.min(available, 1L << (32 - network.blockLength()));
         return Long.highestOneBit(Math.max(1, Math.min(Math.max(equalShare, growth), largest)));

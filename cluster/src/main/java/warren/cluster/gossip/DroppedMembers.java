@@ -24,13 +24,19 @@ final class DroppedMembers {
         byId.remove(id);
     }
 
+    /// Whether the node is an ephemeral one that expired.
+    boolean hasExpired(NodeId id) {
+        DroppedMember last = byId.get(id);
+        return last != null && last.expired();
+    }
+
     /// The earliest first.
     List<DroppedMember> all() {
         return List.copyOf(byId.values());
     }
 
     /// The tombstone to add instead of a node that a peer offers; null if the node was not dropped,
-    /// or has shown signs of life since.
+    /// or has returned since. An ephemeral node counts as returned only if it is seen alive.
     @Nullable KnownNode tombstoneFor(KnownNode offered) {
         DroppedMember last = byId.get(offered.record().id());
         if (last == null) {
@@ -38,7 +44,9 @@ final class DroppedMembers {
         }
         int bySequence = Long.compareUnsigned(offered.record().sequence(), last.sequence());
         if (bySequence > 0 || (bySequence == 0 && offered.incarnation() > last.incarnation())) {
-            return null;
+            return offered.record().isEphemeral() && offered.state() != MemberState.ALIVE
+                    ? new KnownNode(offered.record(), MemberState.FORGOTTEN, 0)
+                    : null;
         }
         int incarnation = bySequence == 0 ? last.incarnation() : offered.incarnation();
         return new KnownNode(offered.record(), MemberState.FORGOTTEN, incarnation);

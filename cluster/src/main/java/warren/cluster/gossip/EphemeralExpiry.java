@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import warren.cluster.node.Capability;
 import warren.cluster.node.MemberState;
@@ -18,6 +19,7 @@ import warren.cluster.node.MemberState;
 ///   ([MemberTable#postponeExpiry]). Before the end, a few members ping the node, so that an idle
 ///   tunnel answers too.
 /// - The countdown pauses while this node may be the one that is cut off.
+/// - A dispute ([MemberEntry#isDisputed]) gets a countdown too, which starts with the pings.
 final class EphemeralExpiry {
     private static final long TICK = GossipLayout.SECOND;
 
@@ -57,10 +59,14 @@ final class EphemeralExpiry {
             return !postponed || elapsedNanos >= timeoutNanos / 3;
         }
 
-        boolean isTestDue() {
-            long leftNanos = timeoutNanos - elapsedNanos;
-            return leftNanos <= Math.min(TEST_PERIOD, timeoutNanos - timeoutNanos / 3)
-                    && leftNanos % TEST_INTERVAL == 0;
+        long testPeriodNanos() {
+            return Math.min(TEST_PERIOD, timeoutNanos - timeoutNanos / 3);
+        }
+
+        /// @param early whether the test period is at the start instead of the end
+        boolean isTestDue(boolean early) {
+            long distanceNanos = early ? elapsedNanos : timeoutNanos - elapsedNanos;
+            return distanceNanos <= testPeriodNanos() && distanceNanos % TEST_INTERVAL == 0;
         }
     }
 
@@ -86,13 +92,29 @@ final class EphemeralExpiry {
         if (forgetAfter == null) {
             countdowns.remove(entry); // a downgraded node's record has no timeout
         } else {
-            countdowns.put(entry, new Countdown(forgetAfter, entry.incarnation));
+            Countdown countdown = new Countdown(forgetAfter, entry.incarnation);
+            // A restart of the agent keeps the elapsed time, but leaves time to test the tunnel.
+            long deadNanos =
+                    Math.min(
+                            timers.now() - entry.sinceNanos,
+                            countdown.timeoutNanos - countdown.testPeriodNanos());
+            countdown.elapsedNanos = deadNanos - deadNanos % TICK;
+            countdowns.put(entry, countdown);
             schedule(timers.now());
         }
     }
 
+    void disputed(MemberEntry entry) {
+        Duration forgetAfter = Objects.requireNonNull(entry.record.forgetAfter());
+        countdowns.put(entry, new Countdown(forgetAfter, entry.incarnation));
+        schedule(timers.now());
+    }
+
     /// Notes that the tunnel has received packets from a node.
     void tunnelReceived(MemberEntry entry, long nowNanos) {
+        if (entry.isDisputed()) {
+            table.settleDispute(entry, true, nowNanos);
+        }
         Countdown countdown = countdowns.get(entry);
         if (countdown != null && entry.state == MemberState.DEAD && countdown.needsPostponing()) {
             table.postponeExpiry(entry, nowNanos);
@@ -110,10 +132,7 @@ final class EphemeralExpiry {
     /// Counts ticks instead of time, so that a suspended machine expires nothing when it resumes.
     private void tick(long nowNanos) {
         ticking = false;
-        countdowns
-                .keySet()
-                .removeIf(
-                        entry -> entry.state != MemberState.DEAD || roster.get(entry.id) != entry);
+        countdowns.keySet().removeIf(entry -> !needsCountdown(entry));
         if (!mayBeCutOff()) {
             for (Map.Entry<MemberEntry, Countdown> each : List.copyOf(countdowns.entrySet())) {
                 advance(each.getKey(), each.getValue(), nowNanos);
@@ -122,14 +141,23 @@ final class EphemeralExpiry {
         schedule(nowNanos);
     }
 
+    private boolean needsCountdown(MemberEntry entry) {
+        return (entry.state == MemberState.DEAD || entry.isDisputed())
+                && roster.get(entry.id) == entry;
+    }
+
     private void advance(MemberEntry entry, Countdown countdown, long nowNanos) {
         if (countdown.incarnation != entry.incarnation) {
             countdown.restart(entry.incarnation);
         }
         countdown.elapsedNanos += TICK;
-        if (countdown.elapsedNanos >= countdown.timeoutNanos) {
+        boolean ended = countdown.elapsedNanos >= countdown.timeoutNanos;
+        if (ended && entry.isDisputed()) {
+            table.settleDispute(entry, false, nowNanos);
+        } else if (ended) {
             table.markForgotten(entry, nowNanos);
-        } else if (countdown.isTestDue() && random.nextInt(possibleTesters()) < TESTERS) {
+        } else if (countdown.isTestDue(entry.isDisputed())
+                && random.nextInt(possibleTesters()) < TESTERS) {
             detector.ping(entry);
         }
     }

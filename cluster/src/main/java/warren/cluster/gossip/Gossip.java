@@ -256,9 +256,13 @@ public final class Gossip {
     /// Whether a node that proves only an older secret may get the newest.
     public boolean isMember(NodeId id) {
         MemberEntry entry = roster.get(id);
-        return entry == null
-                ? parts.secrets.vouched.containsKey(id)
-                : entry.state != MemberState.LEFT;
+        if (entry != null) {
+            return entry.state != MemberState.LEFT;
+        }
+        // Expiry does not revoke access. An eviction does, because it replaces the member list: the
+        // evicted node may have made up identities that have expired since.
+        return parts.secrets.vouched.containsKey(id)
+                || (parts.context.dropped().hasExpired(id) && !parts.secrets.holdsEviction());
     }
 
     /// Sets the nodes that count as members in join exchanges although they have no record. Like

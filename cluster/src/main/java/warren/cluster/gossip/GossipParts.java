@@ -32,6 +32,11 @@ final class GossipParts {
         public void died(MemberEntry entry) {
             expiry.died(entry);
         }
+
+        @Override
+        public void disputed(MemberEntry entry) {
+            expiry.disputed(entry);
+        }
     }
 
     final GossipContext context;

@@ -12,10 +12,10 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 
-/// The gossip loop's data about a node, this one included. An entry takes only forty bytes, because
-/// there may be thousands. Further data is allocated only for nodes that we exchange datagrams with
-/// ([PeerLink]) and for suspects ([Suspicion]). Confined to the gossip loop; only [MemberTable]
-/// changes state and incarnation.
+/// The gossip loop's data about a node, this one included. An entry takes under fifty bytes,
+/// because there may be thousands. Further data is allocated only for nodes that we exchange
+/// datagrams with ([PeerLink]) and for suspects ([Suspicion]). Confined to the gossip loop; only
+/// [MemberTable] changes state and incarnation.
 final class MemberEntry {
     final NodeId id;
 
@@ -40,7 +40,12 @@ final class MemberEntry {
     /// Whether the node has just appeared and awaits [InitialSync].
     boolean isNew;
 
+    /// When the node entered its state. For a dead node, when it last showed a sign of life.
     long sinceNanos;
+
+    /// For an expired node, the incarnation with which another member still lists it as dead; see
+    /// [#isDisputed].
+    int disputedIncarnation;
 
     /// Not null exactly while the state is SUSPECT.
     @Nullable Suspicion suspicion;
@@ -64,6 +69,13 @@ final class MemberEntry {
     /// lost. False for a node that was never heard.
     boolean hasGoneSilent() {
         return state == MemberState.SUSPECT && incarnation > 0;
+    }
+
+    /// Whether the node is an expired ephemeral one that another member knows later news of. The
+    /// node may have vanished after that, or its tunnel may still work. Until [EphemeralExpiry]
+    /// has found out, `incarnation` stays below that member's, so our view does not override it.
+    boolean isDisputed() {
+        return state == MemberState.FORGOTTEN && disputedIncarnation > incarnation;
     }
 
     /// The state for exchanging datagrams with the node; created on first use.

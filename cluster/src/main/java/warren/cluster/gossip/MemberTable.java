@@ -20,7 +20,7 @@ import warren.cluster.node.RecordJudge.Offer;
 /// The states of all members, and the only place that changes them. Confined to the gossip loop.
 ///
 /// A claim about a member names the sequence number of its record and an incarnation. The node
-/// signs the record, and only the node itself raises the incarnation; together they order claims.
+/// signs the record, and the node raises the incarnation; together they order claims.
 /// The table shows the effect of a claim that is not older than what is known (`=`: of the same
 /// incarnation, `>`: of a later one, or with a newer record):
 ///
@@ -39,7 +39,10 @@ import warren.cluster.node.RecordJudge.Offer;
 /// out. A node has left if it signed a record that announces its departure; only a newer record of
 /// its own brings it back.
 ///
-/// The only exception to the rule that a node raises its own incarnation is [#postponeExpiry].
+/// Ephemeral nodes have two more rules. Other members raise the incarnation of a dead one whose
+/// tunnel works ([#postponeExpiry]). And the first later SUSPECT or DEAD claim about a forgotten
+/// one only starts a dispute ([MemberEntry#isDisputed]), because listing the node again would take
+/// its former addresses from the containers that use them now.
 final class MemberTable {
     /// Notified of changes to the table synchronously, during the call that makes the change.
     interface Watcher {
@@ -54,6 +57,9 @@ final class MemberTable {
 
         /// A node has died, or is dead and has a record that is new here.
         void died(MemberEntry entry);
+
+        /// See [MemberEntry#isDisputed].
+        void disputed(MemberEntry entry);
     }
 
     private final ClusterId cluster;
@@ -267,10 +273,24 @@ final class MemberTable {
     private void diedAgain(MemberEntry entry, int claimed, long nowNanos) {
         entry.incarnation = claimed;
         tree.changed(entry.id);
+        restartDeadTime(entry, nowNanos);
         if (entry.record.isEphemeral()) {
             spreadUnlessStorm(entry);
+        }
+    }
+
+    private void restartDeadTime(MemberEntry entry, long nowNanos) {
+        entry.sinceNanos = nowNanos;
+        outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
+    }
+
+    /// Ends a dispute: the node is dead if its tunnel has answered, and otherwise stays forgotten.
+    void settleDispute(MemberEntry entry, boolean tunnelWorks, long nowNanos) {
+        entry.incarnation = entry.disputedIncarnation;
+        if (tunnelWorks) {
+            transition(entry, MemberState.DEAD, nowNanos);
         } else {
-            entry.sinceNanos = nowNanos;
+            spread(entry);
         }
     }
 
@@ -331,8 +351,17 @@ final class MemberTable {
                     confirm(entry, by, nowNanos);
                 }
             }
-            case DEAD, FORGOTTEN -> {
+            case DEAD -> {
                 if (later) {
+                    startSuspicion(entry, claimed, by, nowNanos);
+                }
+            }
+            case FORGOTTEN -> {
+                if (later && entry.record.isEphemeral() && !entry.isDisputed()) {
+                    entry.incarnation = claimed - 1;
+                    entry.disputedIncarnation = claimed;
+                    watcher.disputed(entry);
+                } else if (later && claimed > entry.disputedIncarnation) {
                     startSuspicion(entry, claimed, by, nowNanos);
                 }
             }
@@ -473,7 +502,7 @@ final class MemberTable {
     private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         KnownNode tombstone = dropped.tombstoneFor(node);
         if (tombstone != null) {
-            addTombstone(tombstone, node.state() != MemberState.ALIVE, nowNanos);
+            addTombstone(tombstone, node, by, nowNanos);
             return;
         }
         MemberState state = node.state();
@@ -493,13 +522,18 @@ final class MemberTable {
         }
     }
 
-    /// @param announce false if the node may be running, in which case anti-entropy revives it
-    private void addTombstone(KnownNode node, boolean announce, long nowNanos) {
+    /// Adds a tombstone in place of the node that a peer has offered. If the peer sees the node
+    /// alive, anti-entropy settles who is right.
+    private void addTombstone(KnownNode tombstone, KnownNode offered, NodeId by, long nowNanos) {
         MemberEntry entry =
-                new MemberEntry(node.record(), node.state(), node.incarnation(), nowNanos);
+                new MemberEntry(
+                        tombstone.record(), tombstone.state(), tombstone.incarnation(), nowNanos);
         insert(entry);
-        if (announce) {
-            spread(entry);
+        if (offered.state() != MemberState.ALIVE) {
+            suspect(entry, offered.incarnation(), by, nowNanos);
+            if (!entry.isDisputed()) {
+                spread(entry);
+            }
         }
     }
 
@@ -507,21 +541,25 @@ final class MemberTable {
             MemberEntry entry, KnownNode node, NodeId by, boolean forward, long nowNanos) {
         entry.record = node.record();
         entry.incarnation = 0;
+        entry.disputedIncarnation = 0;
         tree.changed(entry.id);
         outbox.on(new GossipEvent.RecordChanged(entry.record));
         if (entry.record.content().leaving()) {
             transition(entry, MemberState.LEFT, nowNanos);
         } else {
-            if (entry.state == MemberState.DEAD) { // it was running when it signed the record
-                entry.sinceNanos = nowNanos;
-                watcher.died(entry);
-            }
-            boolean stays = entry.state == node.state(); // forgotten again, after a restart
+            // An expired node is listed again only once it is seen alive.
+            boolean expired = entry.state == MemberState.FORGOTTEN && entry.record.isEphemeral();
+            boolean stays =
+                    expired || entry.state == node.state(); // forgotten again, after a restart
             if (!entry.state.isListed() && !stays) { // it has come back
                 transition(entry, MemberState.SUSPECT, nowNanos);
                 startTimeout(entry, nowNanos);
             }
             apply(entry, entry.record.sequence(), node.state(), node.incarnation(), by, nowNanos);
+            if (entry.state == MemberState.DEAD) { // it was running when it signed the record
+                restartDeadTime(entry, nowNanos);
+                watcher.died(entry);
+            }
         }
         if (forward) {
             spreadRecord(entry);
@@ -551,7 +589,10 @@ final class MemberTable {
     /// Removes a node that is not present from the table.
     void drop(MemberEntry entry) {
         if (!entry.state.isListed()) {
-            dropped.add(new DroppedMember(entry.id, entry.record.sequence(), entry.incarnation));
+            boolean expired = entry.state == MemberState.FORGOTTEN && entry.record.isEphemeral();
+            dropped.add(
+                    new DroppedMember(
+                            entry.id, entry.record.sequence(), entry.incarnation, expired));
         }
         roster.remove(entry);
         rumours.drop(entry);

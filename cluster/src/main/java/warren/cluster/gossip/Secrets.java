@@ -118,6 +118,13 @@ public final class Secrets {
         return evictions.containsKey(id);
     }
 
+    /// Whether a rotation among the secrets held has evicted a node.
+    boolean holdsEviction() {
+        return epochs.held().stream()
+                .map(Epoch::rotation)
+                .anyMatch(rotation -> rotation != null && !rotation.evictions().isEmpty());
+    }
+
     /// Whether datagrams sealed with the secret of this tag are processed in full.
     boolean isNewest(int tag) {
         return epochs.newest().tag() == tag;

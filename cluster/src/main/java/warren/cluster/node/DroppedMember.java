@@ -3,4 +3,6 @@ package warren.cluster.node;
 
 /// What remains of a node that left or was forgotten, once its tombstone is gone: the last record
 /// and incarnation that were known of it. Immutable.
-public record DroppedMember(NodeId id, long sequence, int incarnation) {}
+///
+/// @param expired whether the node was ephemeral and forgotten, and so may still be running
+public record DroppedMember(NodeId id, long sequence, int incarnation, boolean expired) {}

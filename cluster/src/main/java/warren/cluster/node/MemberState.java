@@ -14,8 +14,7 @@ public enum MemberState {
     /// The node announced that it is leaving the cluster.
     LEFT(4),
     /// The node was dead, and a member removed it from the member lists or it expired. It is listed
-    /// again if it
-    /// resumes sending.
+    /// again if it resumes sending.
     FORGOTTEN(5);
 
     private final int code;
@@ -35,8 +34,7 @@ public enum MemberState {
     }
 
     /// Whether the node was declared dead, and has possibly been forgotten since. Unlike a node
-    /// that
-    /// left, it may be running on the other side of a partition.
+    /// that left, it may be running on the other side of a partition.
     public boolean hasDied() {
         return this == DEAD || this == FORGOTTEN;
     }

@@ -13,10 +13,9 @@ import warren.cluster.node.NodeId;
 /// Decides when this node rotates the cluster secret. Reads no clock. Not thread-safe.
 ///
 /// Once the secret is old enough and all permanent members are reachable, nodes take turns in the
-/// order of
-/// their IDs. The first rotation resets the age everywhere, which cancels the later turns. So nodes
-/// need not know each other's settings or clocks. If two turns coincide, [Epochs#choose] keeps one
-/// of the two secrets.
+/// order of their IDs. The first rotation resets the age everywhere, which cancels the later turns.
+/// So nodes need not know each other's settings or clocks. If two turns coincide, [Epochs#choose]
+/// keeps one of the two secrets.
 public final class SecretSchedule {
     /// How often to call [#advance] while a rotation is due.
     public static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -68,7 +67,8 @@ public final class SecretSchedule {
 
     /// @param newest the tag of this node's newest secret
     /// @param members all other nodes
-    /// @param missing the names of members that have no record yet, after a migration
+    /// @param missing the names of further members to wait for, such as those that have no record
+    ///     yet after a migration
     public Decision advance(int newest, List<Member> members, List<String> missing, long nowNanos) {
         if (newest != tag) {
             tag = newest;

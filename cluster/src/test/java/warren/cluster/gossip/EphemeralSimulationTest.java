@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 
 /// When ephemeral nodes expire, and when they must not.
@@ -203,6 +204,33 @@ final class EphemeralSimulationTest {
         assertSeen(MemberState.DEAD, agentless, permanent);
         assertEquals(List.of(), everForgotten(permanent.get(0)), cluster::trace);
         assertEquals(List.of(), everForgotten(permanent.get(1)), cluster::trace);
+    }
+
+    @Test
+    void aForgottenRumourDoesNotExpireANodeWhoseAgentHasJustStopped() {
+        form(2, 1, TIMEOUT);
+        MemoryNode runner = ephemeral.getFirst();
+        MemoryNode observer = permanent.getFirst();
+        permanent.getLast().lose();
+        runner.crash();
+        cluster.runUntilTrue(30 * SECOND, () -> observer.stateOf(runner) == MemberState.SUSPECT);
+        KnownNode known =
+                observer.gossip().known().stream()
+                        .filter(it -> it.record().id().equals(runner.id()))
+                        .findFirst()
+                        .orElseThrow();
+
+        observer.gossip()
+                .learn(
+                        List.of(
+                                new KnownNode(
+                                        known.record(),
+                                        MemberState.FORGOTTEN,
+                                        known.incarnation())),
+                        cluster.now());
+        pass(20);
+
+        assertSeen(MemberState.DEAD, runner, List.of(observer));
     }
 
     @Test

@@ -100,6 +100,11 @@ final class MemberTableTest {
         public void died(MemberEntry entry) {
             // no node is ephemeral
         }
+
+        @Override
+        public void disputed(MemberEntry entry) {
+            // likewise
+        }
     }
 
     private static final class Silent implements Gossip.Outbox {

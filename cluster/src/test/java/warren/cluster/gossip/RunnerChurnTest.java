@@ -74,6 +74,7 @@ final class RunnerChurnTest {
 
     private void takeAddress(MemoryNode runner) {
         AddressPlan plan = new AddressPlan(OverlayNetwork.DEFAULT, runner.id(), cluster.random());
+        plan.setEphemeral(true);
         Allocation result =
                 plan.allocateIn(ISOLATED, "job", runner.gossip().members(), cluster.now());
         while (result instanceof Allocation.Wait(long until)) {

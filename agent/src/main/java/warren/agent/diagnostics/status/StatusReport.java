@@ -130,7 +130,9 @@ public record StatusReport(
         List<LaggingNode> lagging = new ArrayList<>();
         for (Member peer : core.map().get().peers()) {
             int missed = core.gossip().keyring().missed(peer.record().content().epochs());
-            if (missed > 0 && !peer.isAbsentEphemeral()) {
+            boolean vanished =
+                    peer.isAbsentEphemeral() && !core.map().get().carriesTraffic(peer.id());
+            if (missed > 0 && !vanished) {
                 int left = Epochs.KEPT - 1 - missed;
                 lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
             }
