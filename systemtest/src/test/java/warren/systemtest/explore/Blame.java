@@ -104,6 +104,24 @@ record Blame(World world) {
                                                 || step.injects(FaultKind.FREEZE_WEBSOCKET));
     }
 
+    /// The absent ephemeral node that a finding is about, if there is one.
+    Optional<String> absentPeerIn(String reporter, Finding finding) {
+        return firstPeerIn(finding, reporter).map(Node::name).filter(new Expiry(world)::isAbsent);
+    }
+
+    /// Whether a finding of `status` can only stem from the absence of ephemeral nodes, which is no
+    /// problem. The first node is permanent, so the others never depend on an ephemeral relay.
+    boolean reportsAbsence(String reporter, Finding finding) {
+        Expiry expiry = new Expiry(world);
+        boolean noOtherFault =
+                !world.faults().isEmpty()
+                        && world.faults().stream()
+                                .map(Step::node)
+                                .allMatch(node -> !node.equals(reporter) && expiry.isAbsent(node));
+        return !holdsWithoutFault(reporter, finding)
+                && (noOtherFault || absentPeerIn(reporter, finding).isPresent());
+    }
+
     /// Whether a finding names an active fault, or the node that has it.
     boolean locates(String reporter, Finding finding) {
         String host = Objects.requireNonNullElse(finding.node(), reporter);

@@ -3,6 +3,7 @@ package warren.systemtest.explore;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import warren.control.ControlClient;
 import warren.control.PeerStatus;
+import warren.lab.LabException;
 
 /// One `check` step: sends traffic between all pairs until each has a verdict, and then judges the
 /// agents' reports while the traffic continues.
@@ -29,6 +31,11 @@ final class Check {
     private final Policy policy;
     private final Map<Flow, Timeline> timelines = new LinkedHashMap<>();
     private final PeerHistory peers = new PeerHistory();
+    private final MemberJudge members;
+
+    /// When `status` was last judged, for each node and each of its dead ephemeral peers.
+    private final Map<List<String>, Integer> statusTimes = new HashMap<>();
+
     private final List<Violation> violations = new CopyOnWriteArrayList<>();
     private final long start = System.nanoTime();
     private volatile boolean finished;
@@ -38,6 +45,7 @@ final class Check {
         this.world = world;
         deadlines = new Deadlines(world, slack);
         policy = new Policy(world);
+        members = new MemberJudge(world, deadlines, step.options().containsKey("until"));
         int watch = Integer.parseInt(step.option("watch", "8"));
         for (Flow pair : world.pairs()) {
             Flow first = step.option("first", "older").equals("older") ? pair : pair.reversed();
@@ -81,9 +89,11 @@ final class Check {
         senders.forEach(CompletableFuture::join);
         timelines.forEach((flow, timeline) -> journal.accept("  " + flow + ": " + timeline));
         journal.accept("  " + peers);
+        journal.accept("  " + members);
         return Stream.of(
                         timelines.values().stream().flatMap(it -> it.verdict().stream()).toList(),
                         peers.verdict(),
+                        members.verdict(),
                         violations)
                 .flatMap(List::stream)
                 .toList();
@@ -125,25 +135,48 @@ final class Check {
     /// A sender ends early only by an exception, which [#run] throws.
     private void watch(List<CompletableFuture<Void>> senders) {
         List<Timeline> open = new ArrayList<>(timelines.values());
-        while (!open.isEmpty() && senders.stream().noneMatch(Future::isDone)) {
-            world.nodes().stream()
-                    .map(Node::name)
-                    .filter(
-                            node ->
-                                    world.agentRuns(node)
-                                            && !world.isOlder(node)
-                                            && !world.has(node, FaultKind.FREEZE_TUNNEL))
-                    .forEach(this::notePeers);
+        while (senders.stream().noneMatch(Future::isDone)) {
+            int round = seconds();
+            members.observers().forEach(this::observe);
             Pause.of(Duration.ofSeconds(1));
             open.removeIf(it -> it.isComplete() && it.verdict().isPresent());
-            if (open.stream().allMatch(Timeline::isComplete)) {
+            if (open.stream().allMatch(Timeline::isComplete) && members.isComplete(round)) {
                 return;
             }
         }
     }
 
-    private void notePeers(String node) {
-        for (PeerStatus peer : testbed.node(node).ask(ControlClient::peers)) {
+    private void observe(String node) {
+        List<PeerStatus> listed;
+        try {
+            listed = testbed.node(node).ask(ControlClient::peers);
+        } catch (LabException e) {
+            if (world.isOlder(node)) {
+                return; // an earlier release need not answer while it is damaged
+            }
+            throw e;
+        }
+        members.addPeers(node, listed.stream().map(PeerStatus::name).toList(), seconds());
+        if (!world.isOlder(node)) {
+            notePeers(node, listed);
+            listed.stream()
+                    .filter(peer -> peer.state().equals("dead") && world.exists(peer.name()))
+                    .map(PeerStatus::name)
+                    .filter(new Expiry(world)::isAbsent)
+                    .forEach(peer -> noteStatus(node, peer));
+        }
+    }
+
+    private void noteStatus(String node, String deadPeer) {
+        Integer last = statusTimes.get(List.of(node, deadPeer));
+        if (last == null || seconds() - last >= REPORT_INTERVAL.toSeconds()) {
+            members.addStatus(node, deadPeer, new AgentReports(testbed).status(node));
+            statusTimes.put(List.of(node, deadPeer), seconds());
+        }
+    }
+
+    private void notePeers(String node, List<PeerStatus> listed) {
+        for (PeerStatus peer : listed) {
             if (!world.exists(peer.name()) || world.isOlder(peer.name())) {
                 continue;
             }

@@ -11,7 +11,34 @@ record Deadlines(World world, int slack) {
     private static final int STATUS_CACHE = 30;
     private static final int MTU_SEARCH = 120;
 
+    /// The time to declare a node dead, or to spread the rumour that it is forgotten.
+    private static final int GOSSIP = 15;
+
     int traffic(Flow flow) {
+        return new Expiry(world).forbidsInterruption(flow) ? slack : recovery(flow);
+    }
+
+    /// The time until every pair with a supported path must work.
+    int recovery() {
+        return world.pairs().stream().mapToInt(this::recovery).max().orElse(STANDARD + slack);
+    }
+
+    /// The time until an ephemeral node that has vanished must be gone from `peers`. Its timeout
+    /// may pause while the remaining members look for new paths to each other.
+    int expiry(Node node) {
+        return recovery() + node.timeout() + GOSSIP;
+    }
+
+    /// How long `check until=expiry` lasts at least, so that it also sees a wrong expiry.
+    int expiryWatch() {
+        return world.nodes().stream()
+                .filter(Node::isEphemeral)
+                .mapToInt(node -> node.timeout() + 2 * GOSSIP)
+                .max()
+                .orElse(0);
+    }
+
+    private int recovery(Flow flow) {
         int extra = 0;
         if (flow.nodes().stream().anyMatch(world::isOlder) && missedRotation()) {
             extra = SESSION_LIFETIME;
@@ -28,7 +55,7 @@ record Deadlines(World world, int slack) {
 
     /// The time until `status`, `why` and `doctor` must describe the present state.
     int reports() {
-        int traffic = world.pairs().stream().mapToInt(this::traffic).max().orElse(STANDARD + slack);
+        int traffic = recovery();
         if (mtuHasGrown()) {
             return traffic + MTU_SEARCH;
         }

@@ -174,7 +174,13 @@ public final class Explore {
                 .flatMap(
                         step ->
                                 switch (step.verb()) {
-                                    case NODE, INJECT -> Stream.of(step.subject());
+                                    case NODE ->
+                                            Stream.of(
+                                                    (step.options().containsKey("forget-after")
+                                                                    ? "ephemeral-"
+                                                                    : "")
+                                                            + step.subject());
+                                    case INJECT -> Stream.of(step.subject());
                                     case CHECK, REPAIR, ATTACH, LEAVE -> Stream.empty();
                                     default -> Stream.of(Labels.of(step.verb()));
                                 })

@@ -25,7 +25,11 @@ final class Generator {
         Generator generator = new Generator(seed);
         generator.cluster();
         for (int i = 0; i < EPISODES; i++) {
-            generator.episode();
+            if (generator.world.hasEphemeralNodes() && generator.chance(60)) {
+                generator.expiryEpisode();
+            } else {
+                generator.episode();
+            }
         }
         List<Step> steps = generator.world.history();
         return tested.equals(Release.CURRENT)
@@ -34,7 +38,7 @@ final class Generator {
     }
 
     private static Step adapt(Step step, Release tested) {
-        Step uniform = step.without("release");
+        Step uniform = step.without("release").without("forget-after").without("until");
         return tested.hasExtensions() ? uniform : uniform.without("websocket").without("allow");
     }
 
@@ -43,7 +47,14 @@ final class Generator {
         boolean trustedLan = chance(25);
         List<String> joining = NODES.subList(1, chance(35) ? 4 : 3);
         String older = chance(25) ? pick(joining) : "";
+        List<String> current = joining.stream().filter(name -> !name.equals(older)).toList();
+        String ephemeral = chance(35) ? pick(current) : "";
         for (String name : joining) {
+            boolean expires =
+                    name.equals(ephemeral)
+                            || (!ephemeral.isEmpty() && current.contains(name) && chance(35));
+            // 10 s is below the shortest timeout, so it must act like 30 s.
+            String timeout = expires ? " forget-after=" + pick("10", "30", "30", "45") : "";
             boolean onLan = trustedLan && name.equals(joining.getFirst());
             draw(
                     () ->
@@ -53,6 +64,7 @@ final class Generator {
                                     + (onLan || chance(15)
                                             ? "public" + sometimes(20, " websocket=443")
                                             : uplink())
+                                    + timeout
                                     + (name.equals(older)
                                             ? " release=" + pick(Release.EARLIER)
                                             : ""));
@@ -64,7 +76,7 @@ final class Generator {
             }
         }
         features();
-        check();
+        check(0);
     }
 
     private String uplink() {
@@ -120,19 +132,55 @@ final class Generator {
         }
         // Without this check, the repair comes while the nodes are still reacting.
         if (!world.isFaultless() && chance(85)) {
-            check();
+            check(30);
         }
+        repair();
+    }
+
+    /// Takes an ephemeral node away, stops only its agent, or cuts off a node that must keep it.
+    /// Random faults alone would rarely do that for as long as the timeout.
+    private void expiryEpisode() {
+        String ephemeral = pick(world.nodes().stream().filter(Node::isEphemeral).toList()).name();
+        String other =
+                pick(
+                        world.nodes().stream()
+                                .map(Node::name)
+                                .filter(name -> !name.equals(ephemeral))
+                                .toList());
+        String cut = pick("power-off", "uplink-down", "drop-all");
+        offer(
+                "inject "
+                        + switch (random.nextInt(10)) {
+                            case 0, 1, 2, 3 -> ephemeral + " " + cut;
+                            case 4, 5, 6 -> ephemeral + " " + pick("kill-agent", "freeze-agent");
+                            // Its agent keeps running, so it could expire the others.
+                            default -> other + " " + pick("uplink-down", "drop-all");
+                        });
+        if (chance(30)) {
+            draw(chance(50) ? this::fault : this::operation);
+        }
+        check(85);
+        repair();
+    }
+
+    private void repair() {
         world.faults().forEach(fault -> offer("repair " + fault.node() + " " + fault.subject()));
         world.nodes().stream()
                 .map(Node::name)
                 .filter(world::isEvicted)
                 .forEach(node -> offer("leave " + node));
-        check();
+        check(0);
     }
 
-    private void check() {
+    /// @param expiryPercent the chance that the check waits for the timeouts of ephemeral nodes
+    private void check(int expiryPercent) {
         int watch = world.faults().isEmpty() ? 8 : pick(List.of(15, 25, 25, 60));
-        offer("check watch=" + watch + sometimes(50, " first=newer"));
+        offer(
+                "check watch="
+                        + watch
+                        + sometimes(50, " first=newer")
+                        + sometimes(
+                                world.hasEphemeralNodes() ? expiryPercent : 0, " until=expiry"));
     }
 
     private String fault() {

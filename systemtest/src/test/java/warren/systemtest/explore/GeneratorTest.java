@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -45,12 +48,51 @@ final class GeneratorTest {
     }
 
     @Test
+    void checksOftenWaitForEachCaseOfExpiry() {
+        List<String> cases = new ArrayList<>();
+        for (long seed = 0; seed < 200; seed++) {
+            List<Step> steps = Generator.scenario(seed, Release.CURRENT);
+            for (int i = 0; i < steps.size(); i++) {
+                if (steps.get(i).options().containsKey("until")) {
+                    cases.addAll(expiryCases(new World(Release.CURRENT, steps.subList(0, i))));
+                }
+            }
+        }
+        for (String name : List.of("vanished", "stopped agent", "cut off")) {
+            assertTrue(Collections.frequency(cases, name) >= 8, name + " in " + cases);
+        }
+        assertTrue(cases.contains("older observer"), cases::toString);
+    }
+
+    private static Set<String> expiryCases(World world) {
+        Set<String> cases = new HashSet<>();
+        for (Node peer : world.nodes().stream().filter(Node::isEphemeral).toList()) {
+            for (Node other : world.nodes()) {
+                String observer = other.name();
+                if (other.equals(peer) || !world.agentRuns(observer)) {
+                    continue;
+                }
+                Expiry.Listing listing = new Expiry(world).listing(observer, peer.name());
+                if (listing == Expiry.Listing.EXPIRES) {
+                    cases.add(world.isOlder(observer) ? "older observer" : "vanished");
+                } else if (listing == Expiry.Listing.ALWAYS && !world.agentRuns(peer.name())) {
+                    cases.add("stopped agent");
+                } else if (listing == Expiry.Listing.ALWAYS
+                        && world.has(observer, FaultKind.UPLINK_DOWN, FaultKind.DROP_ALL)) {
+                    cases.add("cut off");
+                }
+            }
+        }
+        return cases;
+    }
+
+    @Test
     void aTestedReleaseRunsOnAllNodesWithoutWhatItLacks() {
         for (long seed = SEED; seed < SEED + 50; seed++) {
             String text = Step.format(Generator.scenario(seed, new Release("110ed4d3")));
             assertTrue(text.startsWith("node alder"), "seed " + seed);
             assertFalse(
-                    text.matches("(?s).*(release|upgrade|websocket|device|allow).*"),
+                    text.matches("(?s).*(release|upgrade|websocket|device|allow|forget|until).*"),
                     "seed " + seed + "\n" + text);
         }
     }
@@ -65,6 +107,8 @@ final class GeneratorTest {
                         "reboot a;b",
                         "check watch=x",
                         "check at=host",
+                        "check until=dawn",
+                        "node a public forget-after=0",
                         "inject a drop-udp direction=up")) {
             assertThrows(IllegalArgumentException.class, () -> Step.parse(line), line);
         }

@@ -33,15 +33,61 @@ final class JudgesTest {
         }
     }
 
+    /// No node reports a problem, and `why` knows no owner of the target's address.
+    private record UnknownAddress() implements Reports {
+        @Override
+        public List<Finding> status(String node) {
+            return List.of();
+        }
+
+        @Override
+        public Explanation doctor(String node) {
+            return new Explanation(true, "verdict", List.of());
+        }
+
+        @Override
+        public Explanation why(Flow flow) {
+            return new Explanation(false, "refused: no node owns 10.100.0.2", List.of());
+        }
+    }
+
+    /// The verdicts on a `check until=expiry` in which all nodes list each other, except as given.
+    ///
+    /// @param listed whether `alder` lists `birch`, every 15 s; the last must complete the check
+    private static String members(World world, String listed) {
+        MemberJudge judge = new MemberJudge(world, new Deadlines(world, 0), true);
+        for (int i = 0; i < listed.length(); i++) {
+            List<String> all = List.of("alder", "birch", "cedar");
+            List<String> withoutBirch = List.of("alder", "cedar");
+            judge.addPeers("alder", listed.charAt(i) == '+' ? all : withoutBirch, 15 * i);
+            judge.addPeers("birch", all, 15 * i);
+            judge.addPeers(
+                    "cedar",
+                    new Expiry(world).listing("cedar", "birch") == Expiry.Listing.EXPIRES
+                            ? withoutBirch
+                            : all,
+                    15 * i);
+            assertEquals(i == listed.length() - 1, judge.isComplete(15 * i), listed);
+        }
+        return signatures(judge.verdict());
+    }
+
     private static List<Finding> finding(String code, String cause) {
         return List.of(new Finding(code, cause, "remedy", null, null));
     }
 
     /// The verdicts if [#FLOW] fails after these steps.
     private static String reports(String then, List<Finding> status, List<Finding> why) {
+        return reports(Worlds.lan(then), new Canned(status, why));
+    }
+
+    private static String reports(World world, Reports reports) {
         var failed = new Timeline.Attempt(FLOW, 0, Timeline.Result.TRANSFER_FAILED);
-        return ReportJudge.judge(Worlds.lan(then), new Canned(status, why), List.of(failed))
-                .stream()
+        return signatures(ReportJudge.judge(world, reports, List.of(failed)));
+    }
+
+    private static String signatures(List<Violation> violations) {
+        return violations.stream()
                 .map(Violation::signature)
                 .distinct()
                 .collect(Collectors.joining(" "));
@@ -165,5 +211,91 @@ final class JudgesTest {
         assertEquals(
                 "unhealthy/x unhealthy/y",
                 reports("", finding("x", "cause"), finding("y", "cause")));
+    }
+
+    @Test
+    void aVanishedEphemeralNodeMustLeaveThePeersInTime() {
+        World world = Worlds.ephemeral("inject birch power-off");
+        assertEquals("", members(world, "+++--"));
+        assertEquals("", members(world, "+++++-"));
+        assertEquals("not-expired", members(world, "++++++"));
+        assertEquals("not-expired", members(world, "+++-++"));
+    }
+
+    @Test
+    void anOrdinaryCheckDoesNotWaitForTheExpiry() {
+        World world = Worlds.ephemeral("inject birch power-off");
+        MemberJudge judge = new MemberJudge(world, new Deadlines(world, 0), false);
+        judge.addPeers("alder", List.of("birch", "cedar"), 0);
+        assertTrue(judge.isComplete(0));
+        assertEquals(List.of(), judge.verdict());
+    }
+
+    @Test
+    void aNodeThatMustStayListedMayNotBeMissingOnce() {
+        World stopped = Worlds.ephemeral("inject birch kill-agent");
+        assertEquals("", members(stopped, "+++++"));
+        assertEquals("forgotten/ephemeral", members(stopped, "+++-+"));
+        assertEquals("forgotten/permanent", members(Worlds.lan("inject birch power-off"), "-"));
+    }
+
+    @Test
+    void anExpiredNodeMustBeListedAgain() {
+        World world = Worlds.ephemeral("inject birch power-off; check; repair birch power-off");
+        assertEquals("", members(world, "-++++"));
+        assertEquals("not-listed/ephemeral", members(world, "-----"));
+    }
+
+    @Test
+    void anAbsentEphemeralNodeIsNoProblem() {
+        World world = Worlds.ephemeral("inject birch power-off");
+        List<Finding> silent = finding("peer-unreachable", "birch has not answered");
+        List<Finding> unnamed = finding("peer-unreachable", "1 peer does not answer");
+        assertEquals("", reports(world, new Canned(List.of(), silent)));
+        assertEquals("unexplained", reports(world, new Canned(List.of(), List.of())));
+        assertEquals(
+                "absence-reported/peer-unreachable", reports(world, new Canned(silent, silent)));
+        assertEquals(
+                "absence-reported/peer-unreachable", reports(world, new Canned(unnamed, silent)));
+    }
+
+    @Test
+    void aProblemThatEndsWithTheExpiryIsNoticed() {
+        World world = Worlds.ephemeral("inject birch power-off; inject cedar power-off");
+        MemberJudge judge = new MemberJudge(world, new Deadlines(world, 0), false);
+        judge.addStatus("alder", "birch", finding("peer-unreachable", "cedar has not answered"));
+        assertEquals("", signatures(judge.verdict()));
+        judge.addStatus("alder", "birch", finding("peer-unreachable", "birch has not answered"));
+        assertEquals("absence-reported/peer-unreachable", signatures(judge.verdict()));
+    }
+
+    @Test
+    void anEphemeralNodeMustStillReportItsOwnFaults() {
+        Reports silent =
+                new Canned(List.of(), finding("peer-unreachable", "birch has not answered"));
+        assertEquals("unreported", reports(Worlds.ephemeral("inject birch uplink-down"), silent));
+
+        World world =
+                Worlds.cluster(
+                        "",
+                        Worlds.EPHEMERAL,
+                        Worlds.EPHEMERAL,
+                        "inject birch container-link-down container=b");
+        var failed =
+                new Timeline.Attempt(
+                        Worlds.flow(world, "b", "c"), 0, Timeline.Result.TRANSFER_FAILED);
+        assertEquals(
+                "unreported unexplained",
+                signatures(ReportJudge.judge(world, silent, List.of(failed))));
+    }
+
+    @Test
+    void onlyTheAddressesOfAnExpiredNodeMayBeUnknown() {
+        String fault = "inject birch power-off";
+        assertEquals("", reports(Worlds.ephemeral(fault), new UnknownAddress()));
+        assertEquals("unreported unexplained", reports(Worlds.lan(fault), new UnknownAddress()));
+        assertEquals(
+                "unexplained",
+                reports(Worlds.ephemeral("inject birch kill-agent"), new UnknownAddress()));
     }
 }

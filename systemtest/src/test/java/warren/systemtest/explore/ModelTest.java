@@ -6,10 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import warren.systemtest.explore.Expiry.Listing;
 
 final class ModelTest {
     private static final String ENTRY = "websocket=443";
+    private static final String OLDER = "public release=44c7da73";
+
+    private static Listing listing(World world, String observer, String peer) {
+        return new Expiry(world).listing(observer, peer);
+    }
+
+    private static int limit(World world, String from, String to) {
+        return new Deadlines(world, 0).traffic(Worlds.flow(world, from, to));
+    }
 
     private static boolean connects(String alder, String birch, String cedar, String then) {
         return new Connectivity(Worlds.cluster(alder, birch, cedar, then))
@@ -52,9 +63,8 @@ final class ModelTest {
 
     @Test
     void anOlderReleaseIsExcusedOnlyInAMixedCluster() {
-        String old = "public release=44c7da73";
-        assertTrue(connects(ENTRY, old, "public", "inject birch drop-udp"));
-        World mixed = Worlds.cluster(ENTRY, old, "public", "inject birch drop-wireguard");
+        assertTrue(connects(ENTRY, OLDER, "public", "inject birch drop-udp"));
+        World mixed = Worlds.cluster(ENTRY, OLDER, "public", "inject birch drop-wireguard");
         assertFalse(new Connectivity(mixed).connects("birch", "cedar"));
         assertTrue(
                 new Connectivity(new World(new Release("44c7da73"), mixed.history()))
@@ -100,5 +110,126 @@ final class ModelTest {
         World world = Worlds.lan("inject alder container-lose-link container=a");
         assertEquals(90, new Deadlines(world, 0).traffic(Worlds.flow(world, "a", "b")));
         assertEquals(30, new Deadlines(world, 0).traffic(Worlds.flow(world, "b", "c")));
+    }
+
+    @Test
+    void onlyAJoiningNodeOfTheCurrentBuildCanBeEphemeral() {
+        List<Step> steps = Worlds.steps("node alder public; node birch " + Worlds.EPHEMERAL);
+        assertEquals(steps, Preconditions.prune(Release.CURRENT, steps));
+        assertEquals(1, Preconditions.prune(new Release("44c7da73"), steps).size());
+        assertEquals(List.of(), Preconditions.prune(Release.CURRENT, steps.subList(1, 2)));
+        List<Step> older =
+                Worlds.steps("node alder public; node birch " + OLDER + " forget-after=30");
+        assertEquals(1, Preconditions.prune(Release.CURRENT, older).size());
+    }
+
+    @Test
+    void theTimeoutIsNoSettingAndIsAtLeast30Seconds() {
+        World world =
+                Worlds.cluster(
+                        "",
+                        "public forget-after=10",
+                        "public forget-after=45",
+                        "set birch relay=off");
+        assertEquals(Map.of("relay", "off"), world.node("birch").settings());
+        assertEquals(75, new Deadlines(world, 0).expiry(world.node("birch")));
+        assertEquals(100, new Deadlines(world, 10).expiry(world.node("cedar")));
+        assertEquals(75, new Deadlines(world, 10).expiryWatch());
+    }
+
+    @Test
+    void anEphemeralNodeMustExpireOnlyIfNoneOfItsPacketsArrive() {
+        for (String fault :
+                List.of("power-off", "uplink-down", "drop-all direction=out", "drop-udp")) {
+            World world = Worlds.cluster("", Worlds.EPHEMERAL, OLDER, "inject birch " + fault);
+            assertEquals(Listing.EXPIRES, listing(world, "alder", "birch"), fault);
+            assertEquals(Listing.EXPIRES, listing(world, "cedar", "birch"), fault);
+        }
+        assertEquals(
+                Listing.UNSPECIFIED,
+                listing(Worlds.ephemeral("inject birch drop-all direction=in"), "alder", "birch"));
+        World webSocket =
+                Worlds.cluster(ENTRY, Worlds.EPHEMERAL, "public", "inject birch drop-udp");
+        assertEquals(Listing.ALWAYS, listing(webSocket, "alder", "birch"));
+    }
+
+    @Test
+    void anExpiryNeedsAMemberThatCountsDown() {
+        String both = "inject birch power-off; inject alder power-off";
+        assertEquals(
+                Listing.ALWAYS,
+                listing(
+                        Worlds.cluster(
+                                "",
+                                Worlds.EPHEMERAL,
+                                OLDER,
+                                "inject alder power-off; inject birch power-off"),
+                        "cedar",
+                        "birch"));
+        assertEquals(Listing.UNSPECIFIED, listing(Worlds.ephemeral(both), "cedar", "birch"));
+        World sole =
+                Worlds.cluster(
+                        "",
+                        Worlds.EPHEMERAL,
+                        Worlds.EPHEMERAL,
+                        "inject birch power-off; inject cedar power-off");
+        assertEquals(Listing.EXPIRES, listing(sole, "alder", "birch"));
+    }
+
+    @Test
+    void aStoppedAgentNeitherExpiresNorInterruptsAnEphemeralNode() {
+        for (String fault : List.of("inject birch kill-agent", "inject birch freeze-agent")) {
+            assertEquals(Listing.ALWAYS, listing(Worlds.ephemeral(fault), "alder", "birch"), fault);
+            assertEquals(0, limit(Worlds.ephemeral(fault), "a", "b"), fault);
+            assertEquals(60, new Deadlines(Worlds.ephemeral(fault), 0).reports(), fault);
+            assertEquals(30, limit(Worlds.lan(fault), "a", "b"), fault);
+        }
+    }
+
+    @Test
+    void aPermanentNodeIsAlwaysListedUnlessItIsEvicted() {
+        World world = Worlds.ephemeral("inject cedar power-off");
+        assertEquals(Listing.ALWAYS, listing(world, "alder", "cedar"));
+        assertEquals(Listing.ALWAYS, listing(world, "birch", "cedar"));
+        assertEquals(
+                Listing.UNSPECIFIED,
+                listing(Worlds.ephemeral("evict alder cedar"), "birch", "cedar"));
+    }
+
+    @Test
+    void aNodeThatWasCutOffDisconnectsNoOtherNode() {
+        String cut = "inject cedar uplink-down; check";
+        assertEquals(Listing.ALWAYS, listing(Worlds.ephemeral(cut), "cedar", "birch"));
+        World returned = Worlds.ephemeral(cut + "; repair cedar uplink-down");
+        assertEquals(Listing.ALWAYS, listing(returned, "alder", "birch"));
+        assertEquals(0, limit(returned, "a", "b"));
+        assertEquals(30, limit(returned, "a", "c"));
+        assertEquals(
+                30,
+                limit(
+                        Worlds.ephemeral("inject cedar uplink-down; repair cedar uplink-down"),
+                        "a",
+                        "b"));
+    }
+
+    @Test
+    void theOnlyPermanentNodeMayExpireTheOthersButOnlyForItself() {
+        World world =
+                Worlds.cluster(
+                        "",
+                        Worlds.EPHEMERAL,
+                        Worlds.EPHEMERAL,
+                        "inject alder drop-all; check; repair alder drop-all");
+        assertEquals(Listing.EVENTUALLY, listing(world, "alder", "birch"));
+        assertEquals(Listing.ALWAYS, listing(world, "cedar", "birch"));
+    }
+
+    @Test
+    void anExpiredNodeMustReturnAfterTheRepair() {
+        String repaired = "inject birch power-off; check until=expiry; repair birch power-off";
+        assertEquals(Listing.EVENTUALLY, listing(Worlds.ephemeral(repaired), "alder", "birch"));
+        assertEquals(30, limit(Worlds.ephemeral(repaired), "a", "b"));
+        assertEquals(
+                Listing.ALWAYS, listing(Worlds.ephemeral(repaired + "; check"), "alder", "birch"));
     }
 }

@@ -9,7 +9,16 @@ import java.util.stream.Stream;
 /// A node in the model.
 ///
 /// @param settings the lines of its `agent.conf`
-record Node(String name, Uplink uplink, Release release, Map<String, String> settings) {
+/// @param forgetAfter the seconds given to `--forget-after`, or 0 for a permanent node
+record Node(
+        String name,
+        Uplink uplink,
+        Release release,
+        Map<String, String> settings,
+        int forgetAfter) {
+    /// Members wait at least this many seconds before they forget an ephemeral node.
+    private static final int MIN_TIMEOUT = 30;
+
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "port",
@@ -32,7 +41,20 @@ record Node(String name, Uplink uplink, Release release, Map<String, String> set
     Node with(Map<String, String> changes) {
         Map<String, String> changed = new TreeMap<>(settings);
         changed.putAll(changes);
-        return new Node(name, uplink, release, changed);
+        return new Node(name, uplink, release, changed, forgetAfter);
+    }
+
+    Node running(Release other) {
+        return new Node(name, uplink, other, settings, forgetAfter);
+    }
+
+    boolean isEphemeral() {
+        return forgetAfter > 0;
+    }
+
+    /// The seconds for which an ephemeral node may be dead.
+    int timeout() {
+        return Math.max(MIN_TIMEOUT, forgetAfter);
     }
 
     boolean isPublic() {

@@ -11,11 +11,15 @@ import warren.control.ControlClient;
 import warren.control.DetachRequest;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
+import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.NewDevice;
 import warren.control.NodeRequest;
 import warren.control.ProtectedAttachRequest;
 import warren.control.TrustRequest;
+import warren.control.api.AgentClient;
+import warren.control.api.EphemeralJoinRequest;
+import warren.control.api.Routes;
 import warren.lab.Laptop;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
@@ -66,6 +70,8 @@ record Operator(Testbed testbed) {
         WarrenNode node = testbed.install(model).node();
         if (world.nodes().isEmpty()) {
             node.init();
+        } else if (model.isEphemeral()) {
+            joinAsEphemeral(node, model);
         } else if (model.release().hasExtensions()) {
             node.joinByInvitation(testbed.sites().getFirst().node());
         } else {
@@ -74,6 +80,16 @@ record Operator(Testbed testbed) {
         if (model.isEntryPoint()) {
             node.awaitListener(443);
         }
+    }
+
+    private void joinAsEphemeral(WarrenNode node, Node model) {
+        node.startAgent();
+        String invitation = testbed.sites().getFirst().node().invitation();
+        var request =
+                new EphemeralJoinRequest(
+                        new JoinRequest(invitation, model.name(), List.of()), model.forgetAfter());
+        var agent = new AgentClient(node.machine().file(ControlClient.SOCKET.toString()));
+        node.ask(_ -> agent.call(Routes.JOIN_EPHEMERAL, request));
     }
 
     /// Reboots a machine without starting its agent.

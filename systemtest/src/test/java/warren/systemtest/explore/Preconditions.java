@@ -34,6 +34,7 @@ record Preconditions(World world) {
         if (!isUnused(node.name())
                 || !world.isFaultless()
                 || count(Step.Verb.NODE) == MAX_NODES
+                || (node.isEphemeral() && !canBeEphemeral(node))
                 || (node.isEntryPoint() && !canBeEntryPoint(node))) {
             return false;
         }
@@ -142,6 +143,13 @@ record Preconditions(World world) {
     private boolean canAllocate(Step step) {
         return isUnused(step.subject())
                 && (world.isFaultless() || !step.options().containsKey("network"));
+    }
+
+    /// `warren init` has no such option, so the first node is permanent.
+    private boolean canBeEphemeral(Node node) {
+        return !world.nodes().isEmpty()
+                && node.release().equals(world.tested())
+                && node.release().hasEphemeralNodes();
     }
 
     private boolean canBeEntryPoint(Node node) {

@@ -25,6 +25,10 @@ record Release(String name) {
         return isAfter("110ed4d3");
     }
 
+    boolean hasEphemeralNodes() {
+        return isAfter("44c7da73");
+    }
+
     boolean knows(String setting) {
         return switch (setting) {
             case "transport" -> isAfter("44c7da73");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import warren.control.Explanation;
 import warren.control.Finding;
 
@@ -63,6 +64,9 @@ final class ReportJudge {
         } else if (isJudged(node)) {
             status.put(node, reports.status(node));
             audit("status", node, status.get(node));
+            status.get(node).stream()
+                    .filter(it -> blame.reportsAbsence(node, it))
+                    .forEach(it -> violations.add(MemberJudge.absenceReported(node, it)));
         }
     }
 
@@ -113,7 +117,8 @@ final class ReportJudge {
     }
 
     private void requireReport(Flow flow) {
-        if (flow.ends().stream().anyMatch(this::looksSwitchedOff)) {
+        if (flow.ends().stream().anyMatch(this::looksSwitchedOff)
+                || missesOnlyEphemeralPeer(flow)) {
             return;
         }
         List<String> codes =
@@ -128,6 +133,19 @@ final class ReportJudge {
                     required.orElse(""),
                     flow + " fails, and status at its ends reports " + codes);
         }
+    }
+
+    /// Whether the two nodes have lost each other, and each end that is judged has lost an
+    /// ephemeral node. An ephemeral node must still report that it has lost a permanent one.
+    private boolean missesOnlyEphemeralPeer(Flow flow) {
+        boolean intact =
+                flow.nodes().stream().allMatch(world::agentRuns)
+                        && paths.connects(flow.from().node(), flow.to().node());
+        return !intact
+                && flow.nodes().size() == 2
+                && Stream.of(flow, flow.reversed())
+                        .filter(it -> isJudged(it.from().node()))
+                        .allMatch(it -> world.node(it.to().node()).isEphemeral());
     }
 
     /// One end suffices: a node that hears nothing cannot tell on which side the fault is.
@@ -150,6 +168,7 @@ final class ReportJudge {
                 located |=
                         (!why.good() || mayWork)
                                 && why.findings().stream().anyMatch(it -> blame.locates(node, it));
+                located |= explainsExpiry(direction, why);
                 if (cause(why).equals("peer-unreachable")
                         && !world.node(node).usesUdp()
                         && !paths.reachesEntryPoint(world.node(node))) {
@@ -165,6 +184,12 @@ final class ReportJudge {
         if (!located && !verdicts.isEmpty()) {
             add(Violation.Rule.UNEXPLAINED, "", flow + " fails, but why says: " + verdicts);
         }
+    }
+
+    /// Once a node has expired, its addresses are free, and `why` can say no more than that.
+    private boolean explainsExpiry(Flow flow, Explanation why) {
+        return why.verdict().contains("no node owns")
+                && new Expiry(world).mayHaveExpired(flow.from().node(), flow.to().node());
     }
 
     private Explanation why(Flow flow) {

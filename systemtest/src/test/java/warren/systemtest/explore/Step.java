@@ -19,7 +19,7 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
     private static final Pattern WORD = Pattern.compile("[a-z][a-z0-9-]*(=[a-z0-9][a-z0-9-]*)?");
 
     enum Verb {
-        NODE(2, "release", "websocket"),
+        NODE(2, "release", "websocket", "forget-after"),
         ATTACH(2, "network", "allow"),
         DETACH(2),
         ADD_DEVICE(2, "network"),
@@ -36,7 +36,7 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
         LEAVE(1),
         INJECT(2, "direction", "at", "peer", "above", "container"),
         REPAIR(2),
-        CHECK(0, "watch", "first");
+        CHECK(0, "watch", "first", "until");
 
         private final int operands;
         private final List<String> options;
@@ -85,6 +85,8 @@ record Step(Verb verb, String node, String subject, Map<String, String> options)
             case "direction" -> "in|out|both";
             case "at" -> "host|switch";
             case "first" -> "older|newer";
+            case "until" -> "expiry";
+            case "forget-after" -> "[1-9][0-9]{0,3}";
             case "network" -> "default|red|blue";
             case "watch", "above" -> "[0-9]{1,4}";
             default -> ".+";

@@ -46,7 +46,8 @@ final class World {
                                     name,
                                     Labels.parse(Uplink.class, step.subject()),
                                     new Release(step.option("release", tested.name())),
-                                    step.without("release").options()));
+                                    step.without("release").without("forget-after").options(),
+                                    Integer.parseInt(step.option("forget-after", "0"))));
             case ATTACH, ADD_DEVICE ->
                     workloads.put(
                             step.subject(),
@@ -60,10 +61,7 @@ final class World {
             case REMOVE_DEVICE -> removedDevices.add(step.subject());
             case TRUST -> trusting.add(name);
             case DISTRUST -> trusting.remove(name);
-            case UPGRADE ->
-                    nodes.put(
-                            name,
-                            new Node(name, node(name).uplink(), tested, node(name).settings()));
+            case UPGRADE -> nodes.put(name, node(name).running(tested));
             case SET -> configure(node(name).with(step.options()));
             case EVICT -> evicted.add(step.subject());
             case LEAVE -> remove(name);
@@ -110,6 +108,17 @@ final class World {
         return List.copyOf(recent);
     }
 
+    /// The state after each of the [#recent] steps, oldest first.
+    List<World> recentStates() {
+        List<World> states = new ArrayList<>();
+        for (int end = history.size(); states.size() < recent.size(); end--) {
+            if (history.get(end - 1).verb() != Step.Verb.CHECK) {
+                states.addFirst(new World(tested, history.subList(0, end)));
+            }
+        }
+        return states;
+    }
+
     boolean recently(Step.Verb verb) {
         return recent.stream().anyMatch(step -> step.verb() == verb);
     }
@@ -129,6 +138,10 @@ final class World {
 
     Node node(String name) {
         return Objects.requireNonNull(nodes.get(name), name);
+    }
+
+    boolean hasEphemeralNodes() {
+        return nodes.values().stream().anyMatch(Node::isEphemeral);
     }
 
     boolean isOlder(String node) {

@@ -7,6 +7,8 @@ import java.util.List;
 
 /// Builds models for unit tests.
 final class Worlds {
+    static final String EPHEMERAL = "public forget-after=30";
+
     private Worlds() {}
 
     /// @param text steps, separated by semicolons
@@ -26,6 +28,11 @@ final class Worlds {
 
     static World lan(String then) {
         return cluster("", "public", "public", then);
+    }
+
+    /// Like [#lan], but `birch` is ephemeral.
+    static World ephemeral(String then) {
+        return cluster("", EPHEMERAL, "public", then);
     }
 
     static Flow flow(World world, String from, String to) {
