@@ -118,8 +118,14 @@ record Blame(World world) {
                         && world.faults().stream()
                                 .map(Step::node)
                                 .allMatch(node -> !node.equals(reporter) && expiry.isAbsent(node));
+        Optional<String> absent = absentPeerIn(reporter, finding);
+        // If only the agent is stopped, the rule refuses a client that is still running.
+        boolean refusesClient =
+                finding.code().equals("rule-incomplete")
+                        && absent.filter(node -> !expiry.hasVanished(node)).isPresent();
         return !holdsWithoutFault(reporter, finding)
-                && (noOtherFault || absentPeerIn(reporter, finding).isPresent());
+                && !refusesClient
+                && (noOtherFault || absent.isPresent());
     }
 
     /// Whether a finding names an active fault, or the node that has it.

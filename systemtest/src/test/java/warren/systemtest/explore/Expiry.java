@@ -78,7 +78,7 @@ record Expiry(World world) {
                 && new Connectivity(during).supports(flow);
     }
 
-    private boolean hasVanished(String node) {
+    boolean hasVanished(String node) {
         return world.node(node).isEphemeral() && isCutOff(node);
     }
 

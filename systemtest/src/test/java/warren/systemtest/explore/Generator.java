@@ -175,12 +175,9 @@ final class Generator {
     /// @param expiryPercent the chance that the check waits for the timeouts of ephemeral nodes
     private void check(int expiryPercent) {
         int watch = world.faults().isEmpty() ? 8 : pick(List.of(15, 25, 25, 60));
-        offer(
-                "check watch="
-                        + watch
-                        + sometimes(50, " first=newer")
-                        + sometimes(
-                                world.hasEphemeralNodes() ? expiryPercent : 0, " until=expiry"));
+        String first = sometimes(50, " first=newer");
+        String until = sometimes(world.hasEphemeralNodes() ? expiryPercent : 0, " until=expiry");
+        offer("check watch=" + watch + first + until);
     }
 
     private String fault() {

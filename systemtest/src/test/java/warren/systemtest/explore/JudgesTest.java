@@ -260,6 +260,18 @@ final class JudgesTest {
     }
 
     @Test
+    void aRuleMayReportAnEphemeralClientOnlyWhileThatClientRuns() {
+        Reports reports = new Canned(finding("rule-incomplete", "refuses b on birch"), List.of());
+        String steps = "inject birch %s; attach alder db allow=b";
+        World stopped = Worlds.ephemeral(steps.formatted("kill-agent"));
+        assertEquals("", signatures(ReportJudge.judge(stopped, reports, List.of())));
+        World vanished = Worlds.ephemeral(steps.formatted("power-off"));
+        assertEquals(
+                "absence-reported/rule-incomplete",
+                signatures(ReportJudge.judge(vanished, reports, List.of())));
+    }
+
+    @Test
     void aProblemThatEndsWithTheExpiryIsNoticed() {
         World world = Worlds.ephemeral("inject birch power-off; inject cedar power-off");
         MemberJudge judge = new MemberJudge(world, new Deadlines(world, 0), false);

@@ -59,8 +59,7 @@ final class MemberJudge {
     private final List<View> views = new ArrayList<>();
     private final Map<String, Violation> reported = new LinkedHashMap<>();
 
-    /// @param awaitsExpiry whether the check lasts until the timeouts of ephemeral nodes have
-    /// passed
+    /// @param awaitsExpiry whether the check waits for the timeouts of ephemeral nodes
     MemberJudge(World world, Deadlines deadlines, boolean awaitsExpiry) {
         this.world = world;
         this.deadlines = deadlines;
