@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import warren.websocket.Loopback;
 /// and used once a probe is answered there. Only replies count, because a firewall may block one
 /// direction.
 final class EntryPoints {
-    /// How many are used, in the order of their IDs.
+    /// How many are used: live ones first, then those already in use, then in the order of their
+    /// IDs.
     static final int MAX = 8;
 
     /// The probe interval, and how many unanswered probes make an entry point silent.
@@ -119,7 +121,13 @@ final class EntryPoints {
     /// @param peers in the order of their IDs
     void update(Collection<Peer> peers, long nowNanos) {
         List<Peer> chosen =
-                peers.stream().filter(it -> it.endpoints().entryPoint()).limit(MAX).toList();
+                peers.stream()
+                        .filter(it -> it.endpoints().entryPoint())
+                        .sorted(
+                                Comparator.comparing((Peer it) -> !it.endpoints().alive())
+                                        .thenComparing(it -> !entries.containsKey(it.id())))
+                        .limit(MAX)
+                        .toList();
         entries.values().removeIf(it -> !chosen.contains(it.peer));
         chosen.forEach(it -> entries.computeIfAbsent(it.id(), _ -> new Entry(it, nowNanos)));
     }

@@ -23,6 +23,7 @@ import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.kernel.PortHolder;
 import warren.agent.member.GossipLoop;
+import warren.agent.member.MembersView;
 import warren.agent.peer.WebSockets;
 import warren.agent.problem.ProblemCode;
 import warren.agent.process.ServiceSupervisor;
@@ -183,6 +184,15 @@ public final class WebSocketService implements WebSockets, Feature {
     }
 
     public List<EntryFailure> entryFailures() {
-        return tester.failures();
+        MembersView view = gossip.view();
+        return tester.failures().stream().filter(it -> isExpected(it.entryPoint(), view)).toList();
+    }
+
+    /// Whether an entry point should be running. An ephemeral or forgotten one may be gone, which
+    /// is worth reporting only if this node reaches no other member.
+    private static boolean isExpected(NodeId entryPoint, MembersView view) {
+        return view.alive().isEmpty()
+                || view.listed().stream()
+                        .anyMatch(it -> it.id().equals(entryPoint) && !it.isAbsentEphemeral());
     }
 }

@@ -276,6 +276,20 @@ class EphemeralNodesTest {
     }
 
     @Test
+    void aVanishedEntryPointRaisesNoProblem() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        runner.configure("websocket = 8443");
+        pass(10);
+        runner.powerOff();
+        agents.cutOff(runner);
+
+        for (int second = 10; second < 150; second += 10) {
+            pass(10);
+            assertEquals(List.of(), problems(a), "after " + second + " s, seed " + seed);
+        }
+    }
+
+    @Test
     void aNodeStaysEphemeralAcrossRestartsAndNewRecords() throws IOException {
         Agent runner = runner(TIMEOUT);
         runner.restart();

@@ -2,9 +2,12 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +22,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
 
     private final EntryPoints entryPoints = new EntryPoints(this, 0);
     private final List<Peer> peers = new ArrayList<>();
+    private final Set<NodeId> tested = new HashSet<>();
     private long nowNanos;
     private boolean listening;
     private int tests;
@@ -33,6 +37,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
     @Override
     public void test(NodeId entryPoint, boolean rejoin) {
         tests++;
+        tested.add(entryPoint);
         rejoins += rejoin ? 1 : 0;
     }
 
@@ -68,6 +73,27 @@ class EntryPointsTest implements EntryPoints.Outbox {
         startWithPeers(peerCount);
         pass(60);
         assertEquals(testsPerMinute, tests);
+    }
+
+    @Test
+    void deadEntryPointsDoNotCrowdOutOneThatWasAlive() {
+        Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
+        int last = EntryPoints.MAX + 1;
+        for (int i = 1; i <= last; i++) {
+            peers.add(new Peer(topology, entryPoint(i, i == last), new RelayEndpoints(), 0));
+        }
+        entryPoints.update(peers, 0);
+
+        peers.getLast().update(topology, entryPoint(last, false), 0, 0);
+        entryPoints.update(peers, 0);
+        pass(60);
+
+        assertTrue(tested.contains(new NodeId(0, last)), tested::toString);
+    }
+
+    private static PeerEndpoints entryPoint(int id, boolean alive) {
+        return new PeerEndpoints(
+                new NodeId(0, id), alive, List.of(), List.of(), null, List.of(), true);
     }
 
     @Test
