@@ -95,6 +95,13 @@ final class JoinCommand {
                                 "This node is already a member, and has reconnected if necessary; no invitation was used up. `warren status` shows its connections.");
             }
             MembershipText.print(membership, console.out());
+            if (forgetAfter != null) {
+                console.out()
+                        .println(
+                                "This node is ephemeral: the cluster forgets it after "
+                                        + Quantity.age(forgetAfter.toSeconds())
+                                        + " without contact (30 s at the least).");
+            }
         }
         if (!membership.alreadyMember()) { // after a reconnection, peers take seconds to answer
             warn(console);

@@ -58,7 +58,10 @@ final class AccessFindings {
                             .map(it -> Client.of(it, map.cluster().network()))
                             .collect(Collectors.toSet());
             Member issuer = map.member(wanted.getKey());
-            if (!missing.isEmpty() && issuer != null) {
+            boolean vanished =
+                    issuer == null
+                            || (issuer.isAbsentEphemeral() && !map.carriesTraffic(issuer.id()));
+            if (!missing.isEmpty() && !vanished) {
                 found.add(unconfirmed(issuer, missing, survey.targets()));
             }
         }

@@ -8,6 +8,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.store.PendingPeer;
 import warren.control.RefusedException;
@@ -91,6 +92,32 @@ public final class NodeLookup {
             throw ambiguous(wanted, own ? view.own() : null, found);
         }
         return found.getFirst();
+    }
+
+    /// Like [#match], but a live node wins over vanished ephemeral nodes of the same name, which it
+    /// has probably replaced.
+    public static @Nullable Member matchLive(
+            String wanted, MembersView view, BiPredicate<String, String> same)
+            throws RefusedException {
+        List<Member> others =
+                view.members().stream().filter(it -> !it.isAbsentEphemeral()).toList();
+        boolean replaced =
+                others.stream().anyMatch(it -> it.state().isPresent() && is(it, wanted, same));
+        return match(wanted, replaced ? new MembersView(view.own(), others) : view, same);
+    }
+
+    /// Like [#findToRemove], but a dead ephemeral node wins over live nodes of the same name.
+    public static Member findToForget(String wanted, GossipLoop gossip) throws RefusedException {
+        List<Member> dead =
+                gossip.view().members().stream()
+                        .filter(
+                                it ->
+                                        it.state() == MemberState.DEAD
+                                                && it.record().name().equals(wanted))
+                        .toList();
+        return dead.size() == 1 && dead.getFirst().record().isEphemeral()
+                ? dead.getFirst()
+                : findToRemove(wanted, gossip);
     }
 
     private static RefusedException ambiguous(

@@ -52,7 +52,7 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
                 dead.put(pending.id(), pending.name());
                 continue;
             }
-            Member member = NodeLookup.findToRemove(name, core.gossip());
+            Member member = NodeLookup.findToForget(name, core.gossip());
             if (!member.state().hasDied()) {
                 throw notDead(member);
             }

@@ -83,7 +83,8 @@ class EphemeralNodesTest {
         }
         assertEquals(Map.of("b", "alive", "runner", "dead"), a.peerStates());
         assertEquals(new PeerCount(2, 1, 0), a.daemon().status().peers());
-        assertFalse(a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).good());
+        String verdict = a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).verdict();
+        assertTrue(verdict.contains("it is an ephemeral node"), verdict);
         assertThrows(RefusedException.class, () -> b.attach(ADDRESS));
 
         pass(25);
@@ -287,6 +288,36 @@ class EphemeralNodesTest {
             pass(10);
             assertEquals(List.of(), problems(a), "after " + second + " s, seed " + seed);
         }
+    }
+
+    @Test
+    void aRuleThatListsAVanishedClientRaisesNoProblem() throws IOException {
+        agents.destroy(runner(Duration.ofMinutes(10)));
+        pass(30);
+
+        MemoryContainer.start(a, "db", null, "runner");
+        pass(60);
+
+        assertFalse(problems(a).contains("rule-incomplete"));
+    }
+
+    @Test
+    void aReplacementWithTheSameNameIsFoundByWhyAndSparedByForget() throws IOException {
+        agents.destroy(runner(Duration.ofMinutes(10)));
+        Agent replacement = agents.new Agent("replacement");
+        replacement
+                .daemon()
+                .join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "runner", List.of()));
+        pass(30);
+
+        assertTrue(a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).good());
+        assertThrows(
+                RefusedException.class,
+                () -> a.daemon().call(Routes.EVICT, new NodeRequest("runner")));
+        replacement.daemon().call(Routes.FORGET, new NodeRequest("runner"));
+        pass(5);
+
+        assertEquals(Map.of("b", "alive", "runner", "alive"), a.peerStates());
     }
 
     @Test

@@ -52,7 +52,8 @@ record PeerCause(
                         && peer.remote() == null
                         && !peer.has(Fact.STILL_SENDING)
                         && !peer.has(Fact.JOIN_PORT_OPEN);
-        return replaced()
+        return vanished()
+                .or(this::replaced)
                 .or(() -> blocking(lostToAll ? List.of() : local))
                 .or(this::membership)
                 .or(this::route)
@@ -87,6 +88,27 @@ record PeerCause(
         }
         return ProblemCode.impact(finding) == ProblemCode.Impact.TUNNEL
                 || (finding.node() != null && ProblemCode.ROUTE_CONFLICT.matches(finding));
+    }
+
+    /// Explains an ephemeral peer that shows no sign of life. Only `why` asks about such a peer.
+    private Optional<Finding> vanished() {
+        Duration timeout = peer.silentPeer().member().record().forgetAfter();
+        if (timeout == null || !state().hasDied() || peer.isRunning()) {
+            return Optional.empty();
+        }
+        String expiry =
+                state() == MemberState.FORGOTTEN
+                        ? "the cluster has forgotten it"
+                        : "the cluster forgets it once it has been dead for "
+                                + timeout.toSeconds()
+                                + " s"
+                                + (othersConnected
+                                        ? ""
+                                        : ", not counting the time in which this node reaches no other node although it lists permanent ones");
+        return Optional.of(
+                ProblemCode.PEER_UNREACHABLE.of(
+                        silence() + "; it is an ephemeral node, so " + expiry,
+                        "if its host should be running, check it and run `warren doctor` there"));
     }
 
     /// Reports that a live node's signed record now has the peer's address. The peer may have moved

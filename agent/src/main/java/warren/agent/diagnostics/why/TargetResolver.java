@@ -102,7 +102,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         if (NodeLookup.isLocal(wanted, view, same)) {
             return Target.LOCAL_NODE;
         }
-        Member member = NodeLookup.match(wanted, view, same);
+        Member member = NodeLookup.matchLive(wanted, view, same);
         return member == null ? null : new Target(member, null);
     }
 
