@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// All system calls of Warren, through the foreign function interface.
-@SuppressWarnings("module") // warren.agent is compiled later
+@SuppressWarnings("module") // warren.agent and warren.tunnel are compiled later
 module warren.linux {
     requires static transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
@@ -22,6 +22,8 @@ module warren.linux {
             warren.agent;
     exports warren.linux.conntrack to
             warren.agent;
+    exports warren.linux.curve to
+            warren.tunnel;
     exports warren.linux.icmp to
             warren.agent;
     exports warren.linux.tc to

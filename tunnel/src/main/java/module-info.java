@@ -14,6 +14,8 @@ module warren.tunnel {
     exports warren.tunnel;
     exports warren.tunnel.relay;
     exports warren.tunnel.uapi;
+    exports warren.tunnel.cipher to
+            warren.agent;
     exports warren.tunnel.files to
             warren.agent,
             warren.websocket;

@@ -14,6 +14,7 @@ import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.linux.tun.Tun;
 import warren.tunnel.cipher.AeadChoice;
+import warren.tunnel.cipher.NativeCurves;
 import warren.tunnel.device.Offloads;
 import warren.tunnel.device.Queues;
 import warren.tunnel.device.Shutdown;
@@ -100,6 +101,9 @@ public final class WireguardProcess {
                 DetachedProcess.leaveSession();
             }
             TunnelLog.configure(environment.get("LOG_LEVEL"), err);
+            if (AeadChoice.allowsLibcrypto(environment.get(AeadChoice.VARIABLE))) {
+                NativeCurves.install();
+            }
             String queues = environment.get(Queues.VARIABLE);
             int processors = Runtime.getRuntime().availableProcessors();
             var options =

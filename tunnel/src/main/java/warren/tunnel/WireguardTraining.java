@@ -23,6 +23,7 @@ import warren.net.PeerConfig;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.tunnel.cipher.AeadChoice;
+import warren.tunnel.cipher.NativeCurves;
 import warren.tunnel.device.Offloads;
 import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
@@ -59,6 +60,7 @@ public final class WireguardTraining {
                 new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8),
                 System.err);
         TunnelLog.configure(null, System.err);
+        NativeCurves.install();
         train(TimeUnit.SECONDS.toNanos(SECONDS));
     }
 

@@ -32,7 +32,7 @@ public final class AeadChoice {
     /// @throws IllegalArgumentException if the setting is unknown or its library is missing
     public static Aead choose(@Nullable String setting) {
         if (setting == null) {
-            return fastest(List.of(System.getenv().getOrDefault(SKIP_VARIABLE, "").split(",", -1)));
+            return fastest(skipped());
         }
         return switch (setting) {
             case "jce" -> new JceAead();
@@ -48,6 +48,17 @@ public final class AeadChoice {
                     throw new IllegalArgumentException(
                             VARIABLE + "=" + setting + ": not one of ipsec-mb, libcrypto, jce");
         };
+    }
+
+    /// Whether libcrypto may be loaded for other purposes than the cipher.
+    ///
+    /// @param setting the value of [#VARIABLE]; null for none
+    public static boolean allowsLibcrypto(@Nullable String setting) {
+        return !"jce".equals(setting) && !skipped().contains("libcrypto");
+    }
+
+    private static List<String> skipped() {
+        return List.of(System.getenv().getOrDefault(SKIP_VARIABLE, "").split(",", -1));
     }
 
     private static IllegalArgumentException missing(String setting, String what) {
