@@ -33,6 +33,9 @@ import warren.wireguard.Peer;
 /// | up        | open    | up     |
 /// | up, port refused | closed | down, tried again every second |
 final class DeviceControl implements UapiTarget {
+    /// How late a timer may run, per peer: 20 ms with a thousand peers.
+    private static final long TIMER_SLACK_PER_PEER_NANOS = 20_000;
+
     private static final System.Logger LOG = System.getLogger(DeviceControl.class.getName());
 
     private final Object lock = new Object();
@@ -61,9 +64,8 @@ final class DeviceControl implements UapiTarget {
     @GuardedBy("lock")
     private boolean reserving;
 
-    /// Whether the timer's thread must check whether endpoints are routed through the tunnel.
     @GuardedBy("lock")
-    private boolean checking;
+    private final EndpointChecks endpointChecks = new EndpointChecks();
 
     @GuardedBy("lock")
     private @Nullable Thread timer;
@@ -174,8 +176,9 @@ final class DeviceControl implements UapiTarget {
         synchronized (lock) {
             inner.forget();
             device.peers().forEach(Peer::forgetSource);
-            checking = true;
-            LockSupport.unpark(timer);
+            if (endpointChecks.request()) {
+                LockSupport.unpark(timer);
+            }
         }
     }
 
@@ -185,17 +188,20 @@ final class DeviceControl implements UapiTarget {
     long onTimer() {
         synchronized (lock) {
             timer = Thread.currentThread();
-            if (reserving && device.publicKey() != null && !device.peers().isEmpty()) {
+            List<Peer> peers = device.peers();
+            if (reserving && device.publicKey() != null && !peers.isEmpty()) {
                 reserve();
             }
-            if (checking) {
-                checking = false;
-                device.peers().forEach(Peer::checkEndpoint);
-            }
             long now = nanoClock.getAsLong();
+            if (endpointChecks.takeIfDue(peers.size(), now)) {
+                peers.forEach(Peer::checkEndpoint);
+                now = nanoClock.getAsLong();
+            }
             long deadline = device.onTimer(now, outbox);
             sender.drain(outbox, link.mtu(), now);
-            return deadline;
+            // Each call visits all peers, so deadlines that lie close together share one.
+            long earliest = now + peers.size() * TIMER_SLACK_PER_PEER_NANOS;
+            return endpointChecks.dueNanos(deadline - earliest < 0 ? earliest : deadline);
         }
     }
 

@@ -23,6 +23,8 @@ final class UapiInput implements AutoCloseable {
         TOO_LONG
     }
 
+    private static final int UNKNOWN = -2;
+
     private final InputStream in;
     private final byte[] buffer = new byte[8192];
     private final byte[] line = new byte[UapiLimits.LINE_BYTES];
@@ -30,6 +32,9 @@ final class UapiInput implements AutoCloseable {
     private int limit;
     private int length;
     private long consumed;
+
+    /// The position of the first `=` in the line; -1 if it has none.
+    private int equalsSign = UNKNOWN;
 
     UapiInput(InputStream in) {
         this.in = in;
@@ -39,20 +44,28 @@ final class UapiInput implements AutoCloseable {
     Kind next() throws IOException {
         Arrays.fill(line, 0, length, (byte) 0);
         length = 0;
+        equalsSign = UNKNOWN;
         while (true) {
             if (position == limit && !refill()) {
                 return length == 0 ? Kind.END : Kind.CUT;
             }
-            byte b = buffer[position];
-            buffer[position++] = 0;
-            consumed++;
-            if (b == '\n') {
-                return length == 0 ? Kind.BLANK : Kind.LINE;
+            int end = position;
+            while (end < limit && buffer[end] != '\n') {
+                end++;
             }
-            if (length == line.length) {
+            int count = end - position;
+            if (count > line.length - length) {
                 return Kind.TOO_LONG;
             }
-            line[length++] = b;
+            System.arraycopy(buffer, position, line, length, count);
+            length += count;
+            int next = Math.min(end + 1, limit);
+            Arrays.fill(buffer, position, next, (byte) 0);
+            consumed += next - position;
+            position = next;
+            if (end < limit) {
+                return length == 0 ? Kind.BLANK : Kind.LINE;
+            }
         }
     }
 
@@ -81,8 +94,7 @@ final class UapiInput implements AutoCloseable {
 
     /// The name before the `=`; null if it is unknown.
     @Nullable UapiKey key() {
-        return UapiKey.of(
-                new String(line, 0, Math.max(0, equalsSign()), StandardCharsets.ISO_8859_1));
+        return UapiKey.of(line, Math.max(0, equalsSign()));
     }
 
     /// The text after the `=`; only for values that are not secret.
@@ -117,6 +129,13 @@ final class UapiInput implements AutoCloseable {
     }
 
     private int equalsSign() {
+        if (equalsSign == UNKNOWN) {
+            equalsSign = findEqualsSign();
+        }
+        return equalsSign;
+    }
+
+    private int findEqualsSign() {
         for (int i = 0; i < length; i++) {
             if (line[i] == '=') {
                 return i;

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
-import java.util.Arrays;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The names left of the `=` in the cross-platform interface,
@@ -33,8 +29,7 @@ enum UapiKey {
     /// Warren's extension, in `rotate=1` requests only.
     NEW_PUBLIC_KEY("new_public_key");
 
-    private static final Map<String, UapiKey> BY_TEXT =
-            Arrays.stream(values()).collect(Collectors.toMap(key -> key.text, Function.identity()));
+    private static final UapiKey[] ALL = values();
 
     final String text;
 
@@ -42,7 +37,23 @@ enum UapiKey {
         this.text = text;
     }
 
-    static @Nullable UapiKey of(String text) {
-        return BY_TEXT.get(text);
+    /// The key whose name is the first `length` bytes of a line; null if there is none. Allocates
+    /// nothing, because the state of a thousand peers has twelve thousand lines.
+    static @Nullable UapiKey of(byte[] line, int length) {
+        for (UapiKey key : ALL) {
+            if (key.text.length() == length && key.isPrefixOf(line)) {
+                return key;
+            }
+        }
+        return null;
+    }
+
+    private boolean isPrefixOf(byte[] line) {
+        for (int i = 0; i < text.length(); i++) {
+            if (line[i] != text.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 }
