@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Formats human-readable numbers.
@@ -21,7 +20,8 @@ final class Quantity {
             scaled /= 1024;
             unit++;
         }
-        return String.format(Locale.ROOT, "%.1f %s", scaled, UNITS[unit]);
+        long tenths = Math.round(10 * scaled); // String.format is slow for a table of 1,000 peers
+        return tenths / 10 + "." + tenths % 10 + " " + UNITS[unit];
     }
 
     /// An age in its largest unit: `7 s`, `3 min`, `2 h`, `5 d`; `never` for null.

@@ -36,20 +36,29 @@ final class Table {
                 widths[column] = Math.max(widths[column], row.get(column).length());
             }
         }
-        out.println(line(headers, widths));
-        rows.forEach(row -> out.println(line(row, widths)));
+        StringBuilder text = new StringBuilder();
+        appendLine(text, headers, widths);
+        for (List<String> row : rows) {
+            appendLine(text, row, widths);
+        }
+        out.print(text); // at once, because the stream flushes after each line
     }
 
-    private String line(List<String> cells, int[] widths) {
-        StringBuilder line = new StringBuilder();
+    private void appendLine(StringBuilder text, List<String> cells, int[] widths) {
+        int start = text.length();
         for (int column = 0; column < widths.length; column++) {
-            String padding = " ".repeat(widths[column] - cells.get(column).length());
-            line.append(
-                    rightAligned.get(column)
-                            ? padding + cells.get(column)
-                            : cells.get(column) + padding);
-            line.append(GAP);
+            String cell = cells.get(column);
+            int padding = widths[column] - cell.length();
+            if (rightAligned.get(column)) {
+                text.repeat(' ', padding).append(cell);
+            } else {
+                text.append(cell).repeat(' ', padding);
+            }
+            text.append(GAP);
         }
-        return line.toString().stripTrailing();
+        while (text.length() > start && text.charAt(text.length() - 1) == ' ') {
+            text.setLength(text.length() - 1);
+        }
+        text.append('\n');
     }
 }

@@ -1,22 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-import java.lang.reflect.Constructor;
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import warren.control.json.Inline;
+import warren.control.RecordLayout.Field;
 
 /// Records as JSON: their components are the fields of an object, in the same order. Unknown fields
 /// are ignored, so that a newer agent can send more to an older client.
@@ -24,7 +21,6 @@ import warren.control.json.Inline;
 /// Jackson's own record mapping would make a command take a third longer.
 final class Json {
     private static final JsonMapper MAPPER = JsonMapper.shared();
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /// The constant to which unrecognised enum values map, if the enum has it.
     private static final String UNKNOWN = "UNKNOWN";
@@ -32,42 +28,47 @@ final class Json {
     private Json() {}
 
     static byte[] write(Object message) {
-        return MAPPER.writeValueAsBytes(tree(message));
-    }
-
-    private static JsonNode tree(@Nullable Object value) {
-        return switch (value) {
-            case null -> NODES.nullNode();
-            case String text -> NODES.stringNode(text);
-            case Boolean flag -> NODES.booleanNode(flag);
-            case Integer number -> NODES.numberNode(number);
-            case Long number -> NODES.numberNode(number);
-            case Enum<?> word -> NODES.stringNode(word.name().toLowerCase(Locale.ROOT));
-            case List<?> all -> {
-                ArrayNode array = NODES.arrayNode();
-                all.forEach(each -> array.add(tree(each)));
-                yield array;
-            }
-            case Record message -> object(message);
-            default -> throw new IllegalArgumentException("no JSON for " + value.getClass());
-        };
-    }
-
-    private static ObjectNode object(Record message) {
-        ObjectNode object = NODES.objectNode();
-        try {
-            for (RecordComponent field : message.getClass().getRecordComponents()) {
-                JsonNode value = tree(field.getAccessor().invoke(message));
-                if (field.isAnnotationPresent(Inline.class)) {
-                    object.setAll((ObjectNode) value);
-                } else {
-                    object.set(field.getName(), value);
-                }
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(e);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
+            write(message, out);
         }
-        return object;
+        return bytes.toByteArray();
+    }
+
+    private static void write(@Nullable Object value, JsonGenerator out) {
+        switch (value) {
+            case null -> out.writeNull();
+            case String text -> out.writeString(text);
+            case Boolean flag -> out.writeBoolean(flag);
+            case Integer number -> out.writeNumber(number.intValue());
+            case Long number -> out.writeNumber(number.longValue());
+            case Enum<?> word -> out.writeString(word.name().toLowerCase(Locale.ROOT));
+            case List<?> all -> {
+                out.writeStartArray();
+                for (Object each : all) {
+                    write(each, out);
+                }
+                out.writeEndArray();
+            }
+            case Record message -> {
+                out.writeStartObject();
+                writeFields(message, out);
+                out.writeEndObject();
+            }
+            default -> throw new IllegalArgumentException("no JSON for " + value.getClass());
+        }
+    }
+
+    private static void writeFields(Record message, JsonGenerator out) {
+        for (Field field : RecordLayout.of(message.getClass()).fields) {
+            Object value = field.get(message);
+            if (field.inline) {
+                writeFields((Record) Objects.requireNonNull(value), out);
+            } else {
+                out.writeName(field.name);
+                write(value, out);
+            }
+        }
     }
 
     static <T> T read(Class<T> type, byte[] json) throws MalformedJsonException {
@@ -98,43 +99,39 @@ final class Json {
         if (!object.isObject()) {
             throw new MalformedJsonException("not a JSON object");
         }
-        RecordComponent[] fields = type.getRecordComponents();
-        @Nullable Object[] values = new @Nullable Object[fields.length];
-        for (int i = 0; i < fields.length; i++) {
-            boolean inline = fields[i].isAnnotationPresent(Inline.class);
-            values[i] = field(fields[i], inline ? object : object.get(fields[i].getName()));
+        RecordLayout layout = RecordLayout.of(type);
+        @Nullable Object[] values = new @Nullable Object[layout.fields.size()];
+        for (int i = 0; i < values.length; i++) {
+            Field field = layout.fields.get(i);
+            values[i] = field(field, field.inline ? object : object.get(field.name));
         }
-        try {
-            Class<?>[] types =
-                    Arrays.stream(fields).map(RecordComponent::getType).toArray(Class[]::new);
-            Constructor<T> constructor = type.getDeclaredConstructor(types);
-            return constructor.newInstance(values);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(e);
-        }
+        return type.cast(layout.create(values));
     }
 
     /// Lists, booleans and `@Nullable` fields may be missing.
-    private static @Nullable Object field(RecordComponent field, @Nullable JsonNode node)
+    private static @Nullable Object field(Field field, @Nullable JsonNode node)
             throws MalformedJsonException {
-        String name = "field " + field.getName();
         if (node != null && !node.isNull()) {
-            Object value = value(field.getGenericType(), node, name);
+            Object value = value(field.type, node, field.name);
             if (value == null) {
-                throw new MalformedJsonException(name + " is not " + kind(field.getGenericType()));
+                throw malformed(field.name, "is not " + kind(field.type));
             }
             return value;
         }
-        if (field.getType() == List.class) {
+        if (field.rawType() == List.class) {
             return List.of();
         }
-        if (field.getType() == boolean.class) {
+        if (field.rawType() == boolean.class) {
             return false;
         }
-        if (!field.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-            throw new MalformedJsonException(name + " is missing");
+        if (!field.isNullable()) {
+            throw malformed(field.name, "is missing");
         }
         return null;
+    }
+
+    private static MalformedJsonException malformed(String field, String problem) {
+        return new MalformedJsonException("field " + field + " " + problem);
     }
 
     /// Null if `node` has another type.
@@ -144,7 +141,10 @@ final class Json {
             return node.isArray() ? list(list.getActualTypeArguments()[0], node, field) : null;
         }
         Class<?> plain = (Class<?>) type;
-        if (plain.isRecord()) {
+        if (plain == String.class) {
+            return node.isString() ? node.stringValue() : null;
+        }
+        if (Record.class.isAssignableFrom(plain)) {
             return record(plain, node);
         }
         if (plain == boolean.class) {
@@ -156,8 +156,7 @@ final class Json {
         if (plain == long.class || plain == Long.class) {
             return node.isIntegralNumber() && node.canConvertToLong() ? node.longValue() : null;
         }
-        String text = node.isString() ? node.stringValue() : null;
-        return text == null || plain == String.class ? text : constant(plain, text);
+        return node.isString() ? constant(plain, node.stringValue()) : null;
     }
 
     private static List<Object> list(Type type, JsonNode array, String field)
@@ -167,7 +166,7 @@ final class Json {
             Object value = value(type, each, field);
             if (value == null) {
                 String kind = kind(type).replaceFirst("an? ", "");
-                throw new MalformedJsonException(field + " must contain only " + kind + "s");
+                throw malformed(field, "must contain only " + kind + "s");
             }
             all.add(value);
         }
