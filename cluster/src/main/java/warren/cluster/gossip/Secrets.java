@@ -365,11 +365,12 @@ public final class Secrets {
         }
     }
 
-    /// The members that lack the newest secret, as far as this node knows.
+    /// The members that lack the newest secret, as far as this node knows. The record counts too:
+    /// the last datagram from a member outside the ring may be hours old.
     private List<MemberEntry> behind() {
         return roster.all().stream()
                 .filter(entry -> entry.isPresent() && !isNewest(entry.newest()))
-                .filter(entry -> !isApart(entry.newest()))
+                .filter(entry -> !isNewest(announcedTag(entry)) && !isApart(entry.newest()))
                 .toList();
     }
 
