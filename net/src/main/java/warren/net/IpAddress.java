@@ -51,6 +51,10 @@ public record IpAddress(int bits, long high, long low) implements Comparable<IpA
     ///
     /// @throws IllegalArgumentException with the text, if it is not an address literal
     public static IpAddress parse(String text) {
+        IpAddress plain = text.indexOf(':') < 0 ? null : Ipv6Text.parseGroups(text);
+        if (plain != null) {
+            return plain;
+        }
         long quad = quad(text.substring(text.lastIndexOf(':') + 1));
         if (text.indexOf(':') < 0 && quad >= 0) {
             return v4((int) quad);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.net;
 
+import org.jspecify.annotations.Nullable;
+
 /// A range of addresses in CIDR form. Immutable; host bits are always zero.
 ///
 /// @param address the first address of the range
@@ -47,7 +49,12 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
     }
 
     public boolean contains(IpAddress candidate) {
-        return candidate.bits() == address.bits() && mask(candidate, length).equals(address);
+        if (candidate.bits() != address.bits()) {
+            return false;
+        }
+        int lowBits = address.isV4() ? length + 32 : Math.max(length - 64, 0);
+        return ((candidate.high() ^ address.high()) & ones(Math.min(length, 64))) == 0
+                && ((candidate.low() ^ address.low()) & ones(lowBits)) == 0;
     }
 
     public boolean contains(IpPrefix other) {
@@ -70,6 +77,17 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
 
     public boolean isSingle() {
         return length == address.bits();
+    }
+
+    // Written out because the agent runs without C2, where a record's generated methods are slow.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof IpPrefix it && length == it.length && address.equals(it.address);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * address.hashCode() + length;
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Link;
@@ -47,6 +49,9 @@ public final class HostNetwork {
 
     private final List<IpAddress> ownAddresses;
 
+    /// The addresses of all links.
+    private final Set<IpAddress> assigned;
+
     public HostNetwork(Snapshot snapshot) {
         this.snapshot = snapshot;
         this.mainRoutes =
@@ -55,6 +60,10 @@ public final class HostNetwork {
                         .filter(route -> route.protocol() != RtnetlinkConstants.RTPROT_WARREN)
                         .toList();
         this.ownAddresses = findOwnAddresses();
+        this.assigned =
+                snapshot.addresses().stream()
+                        .map(AssignedAddress::address)
+                        .collect(Collectors.toSet());
     }
 
     /// Addresses at which other nodes may reach this one: global ones of underlay links, those of
@@ -88,7 +97,7 @@ public final class HostNetwork {
 
     /// Whether an address belongs to this host, on any link.
     public boolean has(IpAddress address) {
-        return snapshot.addresses().stream().anyMatch(each -> each.address().equals(address));
+        return assigned.contains(address);
     }
 
     private boolean isReachable(AssignedAddress assigned) {

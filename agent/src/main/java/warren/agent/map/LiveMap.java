@@ -43,10 +43,7 @@ public final class LiveMap {
     private NetworkMap rebuild(PathSnapshot paths, LocalState local) {
         MembersView view = members.get();
         NetworkMap last = map;
-        map =
-                last.view() == view
-                        ? last.with(paths, local)
-                        : NetworkMap.of(last.cluster(), view, paths, local);
+        map = last.view() == view ? last.with(paths, local) : last.with(view, paths, local);
         return map;
     }
 }

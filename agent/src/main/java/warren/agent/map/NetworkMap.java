@@ -10,8 +10,6 @@ import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.member.MembersView;
-import warren.cluster.address.AddressOwners;
-import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -29,7 +27,11 @@ public final class NetworkMap {
 
     /// The part that depends only on the members.
     private record Index(
-            MembersView view, Map<NodeId, Member> byId, List<Member> peers, AddressOwners owners) {}
+            MembersView view,
+            Map<NodeId, Member> byId,
+            List<Member> peers,
+            List<Member> tunnelPeers,
+            ClaimIndex claims) {}
 
     private final ClusterDescriptor cluster;
     private final Index index;
@@ -53,15 +55,26 @@ public final class NetworkMap {
 
     public static NetworkMap of(
             ClusterDescriptor cluster, MembersView view, PathSnapshot paths, LocalState local) {
+        return new NetworkMap(cluster, index(view, ClaimIndex.of(cluster, view)), paths, local);
+    }
+
+    /// The same as [#of]. Most changes of members leave their claims as they are.
+    NetworkMap with(MembersView view, PathSnapshot nextPaths, LocalState nextLocal) {
+        ClaimIndex claims =
+                ClaimIndex.haveSameClaims(index.view, view)
+                        ? index.claims
+                        : ClaimIndex.of(cluster, view);
+        return new NetworkMap(cluster, index(view, claims), nextPaths, nextLocal);
+    }
+
+    private static Index index(MembersView view, ClaimIndex claims) {
         List<Member> all = view.members();
-        NodeRecord own = view.own();
-        Index index =
-                new Index(
-                        view,
-                        all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
-                        view.listed(),
-                        AddressOwners.of(cluster.network(), own.id(), own.content().claims(), all));
-        return new NetworkMap(cluster, index, paths, local);
+        return new Index(
+                view,
+                all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
+                view.listed(),
+                all.stream().filter(it -> it.state() != MemberState.LEFT).toList(),
+                claims);
     }
 
     /// The same as [#of] with this map's members, whose addresses are not assigned again.
@@ -114,14 +127,14 @@ public final class NetworkMap {
     /// The nodes that the tunnel accepts packets from. Includes forgotten nodes, so that they can
     /// reconnect.
     public List<Member> tunnelPeers() {
-        return view().members().stream().filter(it -> it.state() != MemberState.LEFT).toList();
+        return index.tunnelPeers;
     }
 
     /// The node to which packets for a container address of either family go; null if there is
     /// none.
     public @Nullable NodeId owner(IpAddress address) {
         IpAddress ipv4 = ipv4(address);
-        return ipv4 == null ? null : index.owners.owner(ipv4);
+        return ipv4 == null ? null : index.claims.owner(ipv4);
     }
 
     /// This node's container with an address of either family; null if there is none.
@@ -151,26 +164,17 @@ public final class NetworkMap {
 
     /// The node's IPv4 prefixes in the overlay network, except those lost to an earlier claim.
     public List<IpPrefix> blocks(NodeRecord record) {
-        return record.content().claims().stream()
-                .map(Claim::prefix)
-                .filter(prefix -> record.id().equals(index.owners.holder(prefix)))
-                .sorted()
-                .toList();
+        return index.claims.prefixes(record).blocks();
     }
 
     /// The same prefixes, each followed by its IPv6 prefix.
     public List<IpPrefix> overlayPrefixes(NodeRecord record) {
-        List<IpPrefix> all = new ArrayList<>();
-        for (IpPrefix block : blocks(record)) {
-            all.add(block);
-            all.add(NodeAddress.container(cluster.id(), block));
-        }
-        return all;
+        return index.claims.prefixes(record).bothFamilies();
     }
 
     /// The node's allowed IPs in WireGuard.
     public List<IpPrefix> allowedIps(NodeRecord record) {
-        List<IpPrefix> all = overlayPrefixes(record);
+        List<IpPrefix> all = new ArrayList<>(overlayPrefixes(record));
         all.add(IpPrefix.of(NodeAddress.of(cluster.id(), record.id())));
         return all;
     }

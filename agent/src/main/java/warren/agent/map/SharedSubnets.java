@@ -31,6 +31,9 @@ public final class SharedSubnets {
     ///
     /// @param own this node's
     public static List<IpAddress> addresses(List<IpPrefix> own, NodeContent peer) {
+        if (own.isEmpty()) {
+            return List.of();
+        }
         List<IpPrefix> shared = own.stream().filter(peer.trusted()::contains).toList();
         return addresses(peer.endpoints()).stream()
                 .filter(address -> shared.stream().anyMatch(subnet -> subnet.contains(address)))

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -46,9 +45,6 @@ import warren.net.PrivateKey;
 public final class PathLoop {
     private static final Logger LOG = System.getLogger(PathLoop.class.getName());
 
-    /// Events this close together cause one run of the [PathFinder].
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
     /// A flood of probes must not hold up the reconciler for longer.
     private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -70,7 +66,7 @@ public final class PathLoop {
     private final RelayRegistrar registrar;
     private final WebSockets webSockets;
     private final KeyNotices notices;
-    private long findNanos;
+    private final FinderSchedule schedule;
 
     // Read by any thread.
     private volatile @Nullable RelayServer relay;
@@ -105,7 +101,7 @@ public final class PathLoop {
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
-        this.findNanos = host.nanoTime();
+        this.schedule = new FinderSchedule(host.nanoTime());
     }
 
     public void start() throws IOException {
@@ -387,13 +383,13 @@ public final class PathLoop {
     }
 
     private void findSoon() {
-        findNanos = Deadlines.earlier(findNanos, host.nanoTime() + GATHER_NANOS);
-        loop.dueBy(findNanos);
+        schedule.request(host.nanoTime());
+        loop.dueBy(schedule.dueNanos());
     }
 
     private long onTimer(long nowNanos) {
-        if (findNanos - nowNanos <= 0) {
-            findNanos = finder.run(nowNanos);
+        if (schedule.dueNanos() - nowNanos <= 0) {
+            schedule.ran(finder.run(nowNanos), finder.peers().size(), nowNanos);
             publish();
         }
         long next = prober.measure(finder.peers(), this::findSoon, nowNanos);
@@ -403,14 +399,15 @@ public final class PathLoop {
             next = Deadlines.earlier(next, webSockets.update(needs, nowNanos));
         }
         next = Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
-        return sweep.run(nowNanos, Deadlines.earlier(next, findNanos));
+        return sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos()));
     }
 
     private void publish() {
         boolean wasAlerted = alerted;
         alerted = finder.isAlerted(host.nanoTime());
-        if (!finder.snapshot().equals(snapshot) || (alerted && !wasAlerted)) {
-            snapshot = finder.snapshot();
+        PathSnapshot before = snapshot;
+        snapshot = finder.snapshot(); // even if it is equal, so that the next comparison is cheap
+        if (!snapshot.equals(before) || (alerted && !wasAlerted)) {
             onChange.run();
         }
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,33 @@ final class Peer {
         boolean isDirect() {
             return works && relay == null && at != null;
         }
+
+        // Written out because the agent runs without C2, where a record's generated methods are
+        // slow.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Summary it
+                    && Objects.equals(at, it.at)
+                    && kind == it.kind
+                    && Objects.equals(relay, it.relay)
+                    && Objects.equals(pending, it.pending)
+                    && Objects.equals(verified, it.verified)
+                    && works == it.works
+                    && Objects.equals(outside, it.outside)
+                    && awaited == it.awaited
+                    && cutOff == it.cutOff
+                    && pathMtu == it.pathMtu
+                    && usefulSize == it.usefulSize
+                    && Objects.equals(vxlan, it.vxlan)
+                    && vxlanBlocked == it.vxlanBlocked
+                    && health == it.health
+                    && avoided == it.avoided;
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hashCode(at);
+        }
     }
 
     private final PeerPath path;
@@ -91,6 +119,8 @@ final class Peer {
     private @Nullable ProbeSession session;
     private @Nullable VxlanPath vxlan;
     private boolean narrowRelay;
+    private @Nullable IpAddress lookedUp;
+    private boolean lookedUpIsNear;
 
     Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, long nowNanos) {
         this.topology = topology;
@@ -170,6 +200,7 @@ final class Peer {
             path.moved(nowNanos);
         }
         topology = next;
+        lookedUp = null;
         endpoints = nextEndpoints;
         IpAddress address = endpoints.vxlan();
         if (vxlan == null || !vxlan.address().equals(address)) {
@@ -225,7 +256,17 @@ final class Peer {
         if (endpoints.trusted().contains(at.address())) {
             return PathKind.TRUSTED;
         }
-        return topology.underlay().isNear(at.address()) ? PathKind.NEAR : PathKind.FAR;
+        return isNear(at.address()) ? PathKind.NEAR : PathKind.FAR;
+    }
+
+    /// Remembers the last answer, because each run of the [PathFinder] asks several times, and a
+    /// lookup visits all routes of the host.
+    private boolean isNear(IpAddress address) {
+        if (!address.equals(lookedUp)) {
+            lookedUp = address;
+            lookedUpIsNear = topology.underlay().isNear(address);
+        }
+        return lookedUpIsNear;
     }
 
     /// Records a reply, and returns whether the endpoint is new among those that answer.

@@ -502,7 +502,18 @@ final class PeerPath {
     }
 
     private boolean isImprovable() {
-        return current != null && probeTargets().stream().anyMatch(each -> isBetter(each, current));
+        return current != null
+                && knowsOtherEndpoint()
+                && probeTargets().stream().anyMatch(each -> isBetter(each, current));
+    }
+
+    /// False for most peers, which then need no list of targets in each run.
+    private boolean knowsOtherEndpoint() {
+        Endpoint last = fallbacks.lastDirect();
+        return direct.size() > 1
+                || (!direct.isEmpty() && !direct.getFirst().equals(current))
+                || (last != null && !last.equals(current))
+                || (source != null && !source.equals(current));
     }
 
     /// The endpoints that would be better than the one in use. A peer behind NAT is first probed

@@ -58,6 +58,11 @@ record Topology(
     }
 
     boolean isInTunnel(IpAddress address) {
-        return overlay.stream().anyMatch(it -> it.contains(address));
+        for (IpPrefix prefix : overlay) {
+            if (prefix.contains(address)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -23,6 +23,10 @@ final class PassSchedule {
     /// A burst of changes causes one pass, not hundreds.
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// A pass visits every peer. When all members change their records, as after a rotation of the
+    /// secret, this gap per peer keeps the passes from filling the loop.
+    private static final long GAP_PER_PEER_NANOS = TimeUnit.MICROSECONDS.toNanos(400);
+
     /// A full pass reads every container's link, and each attachment causes kernel events. With
     /// this further gap per container, such passes take a constant share of the loop's time.
     private static final long GAP_PER_CONTAINER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -31,6 +35,7 @@ final class PassSchedule {
     private long lastFullNanos;
     private long nextFullNanos;
     private long nextCheckNanos;
+    private long passGapNanos = GAP_NANOS;
     private boolean requested;
     private boolean failing;
     private boolean hostChanged;
@@ -47,7 +52,7 @@ final class PassSchedule {
     }
 
     boolean isPassDue(long nowNanos) {
-        return requested && nowNanos - lastPassNanos >= GAP_NANOS;
+        return requested && nowNanos - lastPassNanos >= passGapNanos;
     }
 
     boolean isCheckDue(long nowNanos) {
@@ -62,7 +67,12 @@ final class PassSchedule {
     /// When the loop must run again.
     long dueNanos(long nowNanos) {
         long due = Deadlines.earlier(nextFullNanos, nowNanos + RULESET_CHECK_NANOS);
-        return requested ? Deadlines.earlier(due, lastPassNanos + GAP_NANOS) : due;
+        return requested ? Deadlines.earlier(due, lastPassNanos + passGapNanos) : due;
+    }
+
+    /// Adapts the gap between requested passes to the size of the cluster.
+    void setPeers(int peers) {
+        passGapNanos = Math.max(GAP_NANOS, peers * GAP_PER_PEER_NANOS);
     }
 
     void requestPass() {

@@ -257,6 +257,7 @@ public final class Reconciler implements ReconcileLoop {
     private void fullPass() {
         List<Finding> found = pass.runFull();
         status.report(found);
+        schedule.setPeers(map.get().tunnelPeers().size());
         paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));
         schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
         if (found.isEmpty()) {

@@ -71,6 +71,32 @@ class NetworkMapTest {
         }
     }
 
+    /// The map keeps its index of claims across most changes of members.
+    @Test
+    void ownersFollowEveryChangeThatAffectsThem() {
+        IpPrefix block = IpPrefix.parse("10.100.4.0/26");
+        NodeRecord own = record();
+        NodeRecord early = record(claim("10.100.4.0/26", 1));
+        NodeRecord late = record(claim("10.100.4.0/26", 2));
+        NodeRecord earliest = record(claim("10.100.4.0/26", 1));
+        Member rival = member(late, MemberState.ALIVE);
+        NetworkMap map = map(own, member(early, MemberState.ALIVE), rival);
+        for (MembersView view :
+                List.of(
+                        view(own, member(early, MemberState.DEAD), rival),
+                        view(own, member(early, MemberState.FORGOTTEN), rival),
+                        view(own, member(early, MemberState.ALIVE), rival),
+                        view(own, member(earliest, MemberState.ALIVE), rival),
+                        view(own, rival),
+                        view(early, rival))) {
+            map = map.with(view, PathSnapshot.NONE, LocalState.NONE);
+            NetworkMap fresh = NetworkMap.of(DESCRIPTOR, view, PathSnapshot.NONE, LocalState.NONE);
+            assertEquals(fresh.owner(block.address()), map.owner(block.address()));
+            assertEquals(fresh.overlayPrefixes(late), map.overlayPrefixes(late));
+            assertEquals(fresh.peers(), map.peers());
+        }
+    }
+
     @Test
     void theSmallerNodeIdWinsATie() {
         NodeRecord one = record(claim("10.100.4.0/26", 3));

@@ -76,7 +76,9 @@ final class NameExchange {
     Map<NodeId, List<NamedAddress>> all() {
         Map<NodeId, List<NamedAddress>> all = new HashMap<>();
         for (MemberEntry entry : roster.all()) {
-            if (!entry.names.isEmpty()) {
+            if (entry.names.size() == 1) { // most nodes; callers compare an unchanged list at once
+                all.put(entry.id, entry.names.getFirst().names());
+            } else if (!entry.names.isEmpty()) {
                 all.put(entry.id, entry.names.stream().flatMap(it -> it.names().stream()).toList());
             }
         }

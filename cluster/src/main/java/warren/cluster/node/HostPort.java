@@ -52,7 +52,7 @@ public record HostPort(String host, int port) {
 
     /// Whether the host is an address, so that [#address()] may be called.
     public boolean isLiteral() {
-        return host.indexOf(':') >= 0 || host.matches("\\d+\\.\\d+\\.\\d+\\.\\d+");
+        return host.indexOf(':') >= 0 || isNumeric(host);
     }
 
     /// The host's address; only for literals.
@@ -66,8 +66,19 @@ public record HostPort(String host, int port) {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 
+    /// Such a host must be an IPv4 address, because no DNS name has only digits and dots.
+    private static boolean isNumeric(String host) {
+        for (int i = 0; i < host.length(); i++) {
+            char c = host.charAt(i);
+            if (c != '.' && (c < '0' || c > '9')) {
+                return false;
+            }
+        }
+        return !host.isEmpty();
+    }
+
     private static String canonical(String host) {
-        if (host.indexOf(':') >= 0 || host.matches("[0-9.]+")) {
+        if (host.indexOf(':') >= 0 || isNumeric(host)) {
             return IpAddress.parse(host).toString();
         }
         if (host.length() > MAX_HOST_LENGTH

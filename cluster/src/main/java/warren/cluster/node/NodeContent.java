@@ -2,6 +2,7 @@
 package warren.cluster.node;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
 
@@ -39,6 +40,8 @@ public record NodeContent(
     public static final int MAX_EPOCHS = 4;
     public static final int MAX_TRUSTED = 4;
     public static final int MAX_RELAYS = 2;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?");
 
     public NodeContent {
         endpoints = List.copyOf(endpoints);
@@ -125,8 +128,7 @@ public record NodeContent(
     }
 
     public static boolean isName(String name) {
-        return name.length() <= MAX_NAME_LENGTH
-                && name.matches("[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?");
+        return name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches();
     }
 
     public NodeContent withWireguardKey(PublicKey newKey) {
