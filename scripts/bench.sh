@@ -5,15 +5,15 @@
 
 root=${root:?}
 
-# bench_nodes nodes|member|monitoring|cni|attach|discovery [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|monitoring|cni|attach|discovery [COUNT]: the benchmarks that are system tests. They print their tables as they go.
 bench_nodes() {
-    local count=${2:-50} test=(-Dtest=IdleMember -Dwarren.members="${2:-1000}")
+    local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
         say "$count nodes: about $((count / 4 + 6)) minutes, and $((count / 5 + 1)) GB of memory"
         test=(-Dtest=ManyNodesBenchmark -Dwarren.nodes="$count" -Dwarren.cut=120)
     elif [[ $1 == monitoring ]]; then
         need_browser
-        test[0]=-Dtest=MonitoringBenchmark
+        test=(-Dtest=MonitoringBenchmark -Dwarren.members="${2:-1000}")
     elif [[ $1 == cni ]]; then
         test=(-Dtest=CniBenchmark)
     elif [[ $1 == attach ]]; then
@@ -32,14 +32,14 @@ bench() {
     fi
     what=${1:-primitives}
     case $what in
-        primitives | tunnel | containers | dns | cluster | reconcile) ;;
-        nodes | member | monitoring | cni | attach | discovery)
+        primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
+        nodes | monitoring | cni | attach | discovery)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, nodes, member, monitoring, cni, attach or discovery)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach or discovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then
@@ -51,6 +51,10 @@ bench() {
         die "--profile needs perf: install linux-perf, or linux-tools-$(uname -r) on Ubuntu before 25.10"
     [[ $what != dns ]] || need_commands ip iptables mount nft nsenter tar unshare
     [[ $what != reconcile ]] || need_commands ip unshare wg
+    if [[ $what == fleet ]]; then
+        ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench fleet"
+        need_commands ip mount nft nsenter ps unshare
+    fi
     maven package -DskipTests || exit 1
     shift
     if ((${#guest[@]} != 0)); then

@@ -13,7 +13,7 @@ import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
 /// `./dev bench monitoring`: the cost of metrics and `warren web`. Three agents run side by side,
-/// each with the silent members of [IdleMember]. They differ only in their metrics settings.
+/// each with the silent members of [SavedMembers]. They differ only in their metrics settings.
 @Tag("root")
 final class MonitoringBenchmark {
     private static final String LISTENER = "127.0.0.1:9586";
@@ -58,7 +58,7 @@ final class MonitoringBenchmark {
         lan.gateway("out", 254);
         node.init();
         node.stopAgent("TERM");
-        IdleMember.addMembers(node.machine().file("/var/lib/warren/records"));
+        SavedMembers.addMembers(node.machine().file("/var/lib/warren/records"));
         node.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION + settings);
         return node;
     }

@@ -23,6 +23,7 @@ import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.lab.Await;
 import warren.lab.Command;
+import warren.lab.Footprint;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;

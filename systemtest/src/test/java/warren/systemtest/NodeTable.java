@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
+import warren.lab.Footprint;
 import warren.lab.WarrenNode;
 
 /// Collects the results of a run with many nodes, and prints each one at once. At the end it writes

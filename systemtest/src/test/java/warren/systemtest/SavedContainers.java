@@ -53,7 +53,7 @@ final class SavedContainers {
         for (IpPrefix block : freeBlocks(saved.nodes())) {
             Identity identity = Identity.generate(random);
             NodeContent content =
-                    IdleMember.content(nodes.size() + 2, random)
+                    SavedMembers.content(nodes.size() + 2, random)
                             .withClaims(List.of(new Claim(block, 1)));
             nodes.add(
                     new KnownNode(

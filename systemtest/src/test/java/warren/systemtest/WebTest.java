@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.control.DeviceRequest;
+import warren.lab.Footprint;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 

@@ -13,14 +13,10 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Identity;
-import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NamePage;
-import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
-import warren.cluster.node.ParsedRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
@@ -52,7 +48,7 @@ public final class MemoryCluster {
     private final List<MemoryNode> nodes = new ArrayList<>();
     private final Map<IpAddress, MemoryNode> byAddress = new HashMap<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final CachingVerifier verifier = new CachingVerifier();
+    private final RecordJudge verifier = new SharedVerifier(Nodes.CLUSTER, _ -> !this.verifies);
     private final MemoryTrace trace = new MemoryTrace();
     private long nowNanos = 7 * SECOND;
     private long scheduled;
@@ -403,39 +399,6 @@ public final class MemoryCluster {
         nowNanos = endNanos;
     }
 
-    /// Parses and verifies each record once for all members.
-    private final class CachingVerifier extends RecordJudge {
-        private final Map<Bytes, ParsedRecord> parsed = new HashMap<>();
-        private final Map<NodeRecord, Boolean> verified = new HashMap<>();
-        private final Map<Bytes, NamePage> pages = new HashMap<>();
-        private final Map<NamePage, Boolean> verifiedPages = new HashMap<>();
-
-        CachingVerifier() {
-            super(Nodes.CLUSTER);
-        }
-
-        @Override
-        public ParsedRecord parse(byte[] bytes) {
-            return parsed.computeIfAbsent(new Bytes(bytes), it -> NodeRecord.parse(it.bytes));
-        }
-
-        @Override
-        public boolean isGenuine(NodeRecord record) {
-            return !verifies || verified.computeIfAbsent(record, super::isGenuine);
-        }
-
-        @Override
-        public @Nullable NamePage parsePage(byte[] bytes) {
-            return pages.computeIfAbsent(new Bytes(bytes), it -> NamePage.parse(it.bytes));
-        }
-
-        @Override
-        public boolean isGenuine(NamePage page, IdentityKey author) {
-            return !verifies
-                    || verifiedPages.computeIfAbsent(page, it -> super.isGenuine(it, author));
-        }
-    }
-
     /// Ends each datagram with zeros instead of a MAC.
     private static final class NoMac extends GossipSeal {
         NoMac(Identity identity, List<ClusterSecret> secrets) {
@@ -445,25 +408,6 @@ public final class MemoryCluster {
         @Override
         byte @Nullable [] mac(MemberEntry peer, int epoch, boolean outgoing, byte[] datagram) {
             return holds(epoch) ? new byte[GossipLayout.MAC_LENGTH] : null;
-        }
-    }
-
-    /// Bytes as a map key.
-    private static final class Bytes {
-        private final byte[] bytes;
-
-        Bytes(byte[] bytes) {
-            this.bytes = bytes;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Bytes it && Arrays.equals(bytes, it.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(bytes);
         }
     }
 }

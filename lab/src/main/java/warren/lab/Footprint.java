@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.systemtest;
+package warren.lab;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,8 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import warren.lab.Machine;
-import warren.lab.ProcessCost;
 
 /// The resources that a process on a machine uses, from `/proc`. Immutable.
 ///
@@ -18,17 +16,17 @@ import warren.lab.ProcessCost;
 /// @param pssKib the same, but each shared page is divided by the number of processes that share it
 /// @param threads the number of its threads
 /// @param cpuSeconds CPU time of all its threads since it started
-record Footprint(long rssKib, long pssKib, int threads, double cpuSeconds) {
+public record Footprint(long rssKib, long pssKib, int threads, double cpuSeconds) {
     private static final Path PROC = Path.of("/proc");
 
     /// The two processes of a node.
-    enum Role {
+    public enum Role {
         AGENT,
         TUNNEL
     }
 
     /// The machine's process with this role.
-    static Optional<Long> find(Machine machine, Role role) {
+    public static Optional<Long> find(Machine machine, Role role) {
         try (Stream<Path> all = Files.list(PROC)) {
             Path namespace = namespace(machine.pid());
             return all.filter(path -> path.getFileName().toString().matches("[0-9]+"))
@@ -60,7 +58,7 @@ record Footprint(long rssKib, long pssKib, int threads, double cpuSeconds) {
         return Files.readSymbolicLink(PROC.resolve(pid + "/ns/pid"));
     }
 
-    static Footprint of(long pid) {
+    public static Footprint of(long pid) {
         return new Footprint(
                 ProcessCost.number(pid, "smaps_rollup", "Rss"),
                 ProcessCost.number(pid, "smaps_rollup", "Pss"),

@@ -4,12 +4,9 @@ package warren.systemtest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -17,34 +14,14 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.store.StateFiles;
-import warren.lab.Lan;
-import warren.lab.WarrenNode;
 import warren.net.PublicKey;
 
-/// `./dev bench member`: the cost of an idle agent that knows a thousand members. The others are
-/// fake and never respond, but the tunnel still has them as peers.
-@Tag("root")
-final class IdleMember {
+/// Adds members that never respond to a stopped agent's records. Its tunnel still has them as
+/// peers.
+final class SavedMembers {
     private static final int MEMBERS = Integer.getInteger("warren.members", 1000);
 
-    /// The first minutes include start-up.
-    private static final int MINUTES = 5;
-
-    @Test
-    void costs() throws IOException, InterruptedException {
-        try (Lan lan = new Lan()) {
-            WarrenNode node = Dist.node(lan, "a", 1);
-            lan.gateway("out", 254);
-            node.init();
-            node.stopAgent("TERM");
-            addMembers(node.machine().file("/var/lib/warren/records"));
-            node.startAgent();
-            NodeTable table = new NodeTable(1);
-            for (int minute = 0; minute < MINUTES; minute++) {
-                table.watch(List.of(node), Duration.ofMinutes(1));
-            }
-        }
-    }
+    private SavedMembers() {}
 
     static void addMembers(Path file) throws IOException {
         StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
