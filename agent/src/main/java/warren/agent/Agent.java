@@ -31,6 +31,7 @@ import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.UserspaceTunnel;
 import warren.control.ControlClient;
 import warren.linux.Processes;
+import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.NativeCurves;
 
 /// `warren agent`: the node's daemon. Runs until SIGTERM or Ctrl-C. It then leaves the tunnel, the
@@ -113,7 +114,9 @@ public final class Agent {
 
     private static <E extends Exception> void run(
             AgentConfig config, Tunnel tunnel, Work<E> whileRunning) throws IOException, E {
-        NativeCurves.install();
+        if (AeadChoice.allowsLibcrypto(System.getenv(AeadChoice.VARIABLE))) {
+            NativeCurves.install();
+        }
         Path run = privateDirectory(config.runDirectory());
         try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK));
                 Daemon daemon =

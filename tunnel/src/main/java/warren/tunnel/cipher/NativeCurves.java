@@ -45,9 +45,14 @@ public final class NativeCurves extends Provider {
                 hex(
                         "e5564300c360ac729086e2cc806e828a84877f1eb8e5d974d873e06522490155"
                                 + "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b");
+        // The same signature with the group order added to S. OpenSSL before 1.1.1b accepts it.
+        byte[] malleated = signature.clone();
+        byte[] largeS = hex("4c8c7872aa064e049dbb3013fbf29380d25bf5f0595bbe24655141438e7a101b");
+        System.arraycopy(largeS, 0, malleated, largeS.length, largeS.length);
         try {
             return Arrays.equals(product, curve.agree(scalar, point))
                     && curve.verify(signer, new byte[0], signature)
+                    && !curve.verify(signer, new byte[0], malleated)
                     && !curve.verify(signer, new byte[1], signature);
         } catch (IllegalStateException _) { // for example in FIPS mode
             return false;
