@@ -58,10 +58,7 @@ final class AccessFindings {
                             .map(it -> Client.of(it, map.cluster().network()))
                             .collect(Collectors.toSet());
             Member issuer = map.member(wanted.getKey());
-            boolean vanished =
-                    issuer == null
-                            || (issuer.isAbsentEphemeral() && !map.carriesTraffic(issuer.id()));
-            if (!missing.isEmpty() && !vanished) {
+            if (!missing.isEmpty() && issuer != null && !map.hasVanished(issuer)) {
                 found.add(unconfirmed(issuer, missing, survey.targets()));
             }
         }

@@ -225,6 +225,11 @@ public final class NetworkMap {
                 || (health == TunnelHealth.PRESUMED ? agentAnswers(node) : !health.isFailure());
     }
 
+    /// Whether a member is ephemeral, and neither its agent nor its tunnel answers.
+    public boolean hasVanished(Member member) {
+        return member.isAbsentEphemeral() && !carriesTraffic(member.id());
+    }
+
     public TunnelHealth tunnelHealth(NodeId peer) {
         PathSnapshot.Path path = paths.paths().get(peer);
         return path == null ? TunnelHealth.PRESUMED : path.health();

@@ -130,9 +130,7 @@ public record StatusReport(
         List<LaggingNode> lagging = new ArrayList<>();
         for (Member peer : core.map().get().peers()) {
             int missed = core.gossip().keyring().missed(peer.record().content().epochs());
-            boolean vanished =
-                    peer.isAbsentEphemeral() && !core.map().get().carriesTraffic(peer.id());
-            if (missed > 0 && !vanished) {
+            if (missed > 0 && !core.map().get().hasVanished(peer)) {
                 int left = Epochs.KEPT - 1 - missed;
                 lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
             }
