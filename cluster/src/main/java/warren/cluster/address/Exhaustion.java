@@ -40,9 +40,9 @@ final class Exhaustion {
                                 network.isCommon() ? "overlay" : "isolated",
                                 network,
                                 owners == 1 ? "1 node owns" : owners + " nodes own",
-                                size(all),
+                                Coverage.size(all),
                                 network.size(),
-                                size(own));
+                                Coverage.size(own));
         return dead == 0
                 ? new Allocation.Refused(
                         message,
@@ -56,7 +56,7 @@ final class Exhaustion {
                                                 dead == 1
                                                         ? "is dead and holds"
                                                         : "are dead and hold",
-                                                size(lost)),
+                                                Coverage.size(lost)),
                         "start the dead nodes, or release their addresses with `warren forget"
                                 + " NODE` (use `warren leave` when retiring a node); run `warren"
                                 + " addresses` to list address owners");
@@ -68,18 +68,5 @@ final class Exhaustion {
                 .map(Claim::prefix)
                 .filter(prefix -> network.overlay().around(prefix.address()).equals(network))
                 .toList();
-    }
-
-    /// Counts each address once, since a single address may lie in a block.
-    private static long size(Collection<IpPrefix> prefixes) {
-        long size = 0;
-        IpPrefix outer = null;
-        for (IpPrefix prefix : prefixes.stream().sorted().toList()) {
-            if (outer == null || !outer.contains(prefix)) {
-                outer = prefix;
-                size += prefix.size();
-            }
-        }
-        return size;
     }
 }

@@ -3,7 +3,6 @@ package warren.cluster.gossip;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -134,9 +133,8 @@ final class EphemeralExpiry {
         ticking = false;
         countdowns.keySet().removeIf(entry -> !needsCountdown(entry));
         if (!mayBeCutOff()) {
-            for (Map.Entry<MemberEntry, Countdown> each : List.copyOf(countdowns.entrySet())) {
-                advance(each.getKey(), each.getValue(), nowNanos);
-            }
+            int testers = possibleTesters();
+            countdowns.forEach((entry, countdown) -> advance(entry, countdown, testers, nowNanos));
         }
         schedule(nowNanos);
     }
@@ -146,7 +144,7 @@ final class EphemeralExpiry {
                 && roster.get(entry.id) == entry;
     }
 
-    private void advance(MemberEntry entry, Countdown countdown, long nowNanos) {
+    private void advance(MemberEntry entry, Countdown countdown, int testers, long nowNanos) {
         if (countdown.incarnation != entry.incarnation) {
             countdown.restart(entry.incarnation);
         }
@@ -156,22 +154,18 @@ final class EphemeralExpiry {
             table.settleDispute(entry, false, nowNanos);
         } else if (ended) {
             table.markForgotten(entry, nowNanos);
-        } else if (countdown.isTestDue(entry.isDisputed())
-                && random.nextInt(possibleTesters()) < TESTERS) {
+        } else if (countdown.isTestDue(entry.isDisputed()) && random.nextInt(testers) < TESTERS) {
             detector.ping(entry);
         }
     }
 
     /// The number of present nodes, this one included, whose release tests tunnels.
     private int possibleTesters() {
-        return 1
-                + (int)
-                        roster.all().stream()
-                                .filter(
-                                        entry ->
-                                                entry.isPresent()
-                                                        && entry.record.supports(Capability.EXPIRY))
-                                .count();
+        int testers = 1;
+        for (MemberEntry entry : roster.presentPeers()) {
+            testers += entry.record.supports(Capability.EXPIRY) ? 1 : 0;
+        }
+        return testers;
     }
 
     /// Whether no peer is alive although some peer is permanent. If all peers are ephemeral, their

@@ -30,6 +30,7 @@ final class FailureDetector {
 
     private final NodeId self;
     private final Roster roster;
+    private final OwnState ownState;
     private final MemberTable table;
     private final GossipSender sender;
     private final Timers timers;
@@ -48,9 +49,10 @@ final class FailureDetector {
     private List<MemberEntry> order = List.of();
     private int lastNumber;
 
-    FailureDetector(GossipContext context, MemberTable table) {
+    FailureDetector(GossipContext context, OwnState ownState, MemberTable table) {
         this.self = context.self().id;
         this.roster = context.roster();
+        this.ownState = ownState;
         this.table = table;
         this.sender = context.sender();
         this.timers = context.timers();
@@ -91,7 +93,7 @@ final class FailureDetector {
         Ping ping = probes.remove(number);
         if (ping != null) {
             MemberEntry target = ping.target;
-            table.improveHealth();
+            ownState.improveHealth();
             if (target == from) {
                 from.link().missed = 0;
                 from.link().roundTripNanos = nowNanos - ping.sentNanos;
@@ -119,7 +121,7 @@ final class FailureDetector {
         if (table.isLeaving()) {
             return;
         }
-        long interval = GossipLayout.PROBE_INTERVAL * (1 + table.health());
+        long interval = GossipLayout.PROBE_INTERVAL * (1 + ownState.health());
         timers.at(nowNanos + interval, this::tick);
         MemberEntry late = overdue(nowNanos);
         MemberEntry target = late == null ? nextInRound() : late;
@@ -191,7 +193,7 @@ final class FailureDetector {
         int number = ++lastNumber;
         probes.put(number, new Ping(target, nowNanos));
         target.link().pingSent(nowNanos);
-        long timeout = GossipLayout.PROBE_TIMEOUT * (1 + table.health());
+        long timeout = GossipLayout.PROBE_TIMEOUT * (1 + ownState.health());
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> probeIndirectly(number));
         timers.at(nowNanos + timeout, (now, late) -> onProbeTimeout(number, now, late));
         sender.sendWithUpdates(target, GossipLayout.PING, number, new WireWriter(64));
@@ -219,7 +221,7 @@ final class FailureDetector {
         }
         // A failed probe of a node that is already suspect says nothing about our own health.
         if (target.state == MemberState.ALIVE) {
-            table.degradeHealth();
+            ownState.degradeHealth();
         }
         boolean inGracePeriod = nowNanos - target.sinceNanos < GossipLayout.GRACE;
         if (target.isPresent() && !(inGracePeriod && target.state == MemberState.ALIVE)) {

@@ -286,7 +286,7 @@ public final class Gossip {
         if (!own.id().equals(self.id) || !own.replaces(self.record)) {
             throw new IllegalArgumentException("not a newer record of this node: " + own);
         }
-        parts.table.publish(own);
+        parts.own.publish(own);
         parts.secrets.startAnnouncing(nowNanos);
     }
 
@@ -346,7 +346,7 @@ public final class Gossip {
     /// two, so that the update spreads, and then stops.
     public void leave(long nowNanos) {
         timers.begin(nowNanos);
-        parts.table.publish(
+        parts.own.publish(
                 NodeRecord.signWithOptionalFields(
                         self.record.content().farewell(),
                         null,
@@ -362,6 +362,14 @@ public final class Gossip {
     /// All other nodes, by id.
     public List<Member> members() {
         return roster.all().stream().map(entry -> entry.snapshot(cluster)).toList();
+    }
+
+    /// The nodes that are dead, have left or were forgotten, by id.
+    public List<Member> absentMembers() {
+        return roster.all().stream()
+                .filter(entry -> !entry.isPresent())
+                .map(entry -> entry.snapshot(cluster))
+                .toList();
     }
 
     public @Nullable Member member(NodeId id) {

@@ -40,6 +40,7 @@ final class GossipParts {
     }
 
     final GossipContext context;
+    final OwnState own;
     final MemberTable table;
     final GossipRounds rounds;
     final FailureDetector detector;
@@ -65,12 +66,13 @@ final class GossipParts {
             long nowNanos) {
         this.context = context;
         Watcher watcher = new Watcher();
-        this.table = new MemberTable(context, verifier, watcher);
+        this.own = new OwnState(context, verifier, watcher::rumourQueued);
+        this.table = new MemberTable(context, own, verifier, watcher);
         this.rounds = new GossipRounds(context, nowNanos);
-        this.detector = new FailureDetector(context, table);
+        this.detector = new FailureDetector(context, own, table);
         this.deadProbes = new DeadProbes(context, table, detector);
         this.expiry = new EphemeralExpiry(context, table, detector);
-        this.rollCalls = new RollCalls(context, table);
+        this.rollCalls = new RollCalls(context, own);
         this.antiEntropy = new AntiEntropy(context, table, rollCalls, watcher);
         this.names = new NameExchange(context, identity, verifier, antiEntropy, watcher);
         this.networks = new NetworkExchange(context);

@@ -15,7 +15,7 @@ import warren.cluster.node.NodeRecord;
 /// The gossip loop's data about a node, this one included. An entry takes under fifty bytes,
 /// because there may be thousands. Further data is allocated only for nodes that we exchange
 /// datagrams with ([PeerLink]) and for suspects ([Suspicion]). Confined to the gossip loop; only
-/// [MemberTable] changes state and incarnation.
+/// [MemberTable] and [OwnState] change state and incarnation.
 final class MemberEntry {
     final NodeId id;
 

@@ -2,10 +2,7 @@
 package warren.cluster.gossip;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.ClusterId;
@@ -17,7 +14,8 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.RecordJudge.Offer;
 
-/// The states of all members, and the only place that changes them. Confined to the gossip loop.
+/// The states of all other members, and the only place that changes them. Claims about this node go
+/// to [OwnState]. Confined to the gossip loop.
 ///
 /// A claim about a member names the sequence number of its record and an incarnation. The node
 /// signs the record, and the node raises the incarnation; together they order claims.
@@ -68,78 +66,41 @@ final class MemberTable {
     private final DroppedMembers dropped;
     private final SyncTree tree;
     private final Rumours rumours;
-    private final Timers timers;
     private final Outbox outbox;
     private final Watcher watcher;
     private final MemberEntry self;
-
-    private final List<MemberEntry> suspects = new ArrayList<>();
-
-    /// The suspects by deadline, in steps of [GossipLayout#EXPIRY_INTERVAL]. If a deadline has
-    /// moved, the suspect is listed under both the old and the new step.
-    private final Map<Long, List<MemberEntry>> expiring = new HashMap<>();
+    private final OwnState own;
+    private final Suspects suspects;
 
     private boolean died;
     private long diedNanos;
 
-    private int health;
-    private boolean republished;
-    private long republishedNanos;
-
-    MemberTable(GossipContext context, RecordJudge verifier, Watcher watcher) {
+    MemberTable(GossipContext context, OwnState own, RecordJudge verifier, Watcher watcher) {
         this.cluster = context.cluster();
         this.verifier = verifier;
         this.roster = context.roster();
         this.dropped = context.dropped();
         this.tree = context.tree();
         this.rumours = context.rumours();
-        this.timers = context.timers();
         this.outbox = context.outbox();
         this.self = context.self();
         this.watcher = watcher;
+        this.own = own;
+        this.suspects = new Suspects(context, this::declareDead);
     }
 
     boolean isLeaving() {
         return self.state == MemberState.LEFT;
     }
 
-    /// Lifeguard's local health: 0 is healthy. More means that our own probes fail more often than
-    /// they should, so our probe intervals and timeouts grow.
-    int health() {
-        return health;
-    }
-
-    void improveHealth() {
-        health = Math.max(0, health - 1);
-    }
-
-    void degradeHealth() {
-        health = Math.min(GossipLayout.MAX_HEALTH, health + 1);
-    }
-
     /// All suspects, in no order; the caller must not change the list.
     List<MemberEntry> suspects() {
-        return suspects;
+        return suspects.all();
     }
 
     /// Whether no node has been declared dead here lately.
     boolean hasNoRecentDeath(long nowNanos) {
         return !died || nowNanos - diedNanos >= GossipLayout.DEATH_HOLD_DOWN;
-    }
-
-    /// Spreads our own record.
-    void publish(NodeRecord newer) {
-        self.record = newer;
-        self.incarnation = 1;
-        self.state = newer.content().leaving() ? MemberState.LEFT : MemberState.ALIVE;
-        tree.changed(self.id);
-        rumours.spreadRecord(self);
-        watcher.rumourQueued();
-    }
-
-    /// Raises our incarnation, to announce that this node is alive.
-    void raiseIncarnation(long nowNanos) {
-        raiseAbove(self.incarnation, nowNanos);
     }
 
     /// Applies a node's state and record.
@@ -149,8 +110,8 @@ final class MemberTable {
     void learn(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         NodeRecord record = node.record();
         if (record.id().equals(self.id)) {
-            learnOwn(record);
-            applyToSelf(record.sequence(), node.state(), node.incarnation(), nowNanos);
+            own.learn(record);
+            own.apply(record.sequence(), node.state(), node.incarnation(), nowNanos);
             return;
         }
         MemberEntry entry = roster.get(record.id());
@@ -217,7 +178,7 @@ final class MemberTable {
     /// @return whether the claim refers to a record that is needed here
     boolean apply(GossipUpdate.State claim, long nowNanos) {
         if (claim.about().equals(self.id)) {
-            applyToSelf(claim.sequence(), claim.state(), claim.incarnation(), nowNanos);
+            own.apply(claim.sequence(), claim.state(), claim.incarnation(), nowNanos);
             return claim.sequence() > self.record.sequence();
         }
         MemberEntry entry = roster.get(claim.about());
@@ -347,8 +308,8 @@ final class MemberTable {
             case SUSPECT -> {
                 if (later) {
                     startSuspicion(entry, claimed, by, nowNanos);
-                } else {
-                    confirm(entry, by, nowNanos);
+                } else if (suspects.confirm(entry, by, nowNanos)) {
+                    spreadUnlessStorm(entry);
                 }
             }
             case DEAD -> {
@@ -375,87 +336,17 @@ final class MemberTable {
         entry.incarnation = claimed;
         transition(entry, MemberState.SUSPECT, nowNanos);
         entry.sinceNanos = nowNanos;
-        startTimeout(entry, nowNanos).accuse(by);
+        suspects.startTimeout(entry, nowNanos).accuse(by);
         spread(entry);
     }
 
-    private void confirm(MemberEntry entry, NodeId by, long nowNanos) {
-        Suspicion suspicion = entry.suspicion;
-        if (suspicion == null || !suspicion.accuse(by)) {
-            return;
-        }
-        long timeout = Suspicion.timeoutNanos(roster.present(), suspicion.confirmations());
-        long sooner = Math.max(nowNanos, entry.sinceNanos + timeout);
-        if (sooner - suspicion.deadlineNanos < 0) {
-            expireAt(sooner, entry, suspicion);
-        }
+    private void declareDead(MemberEntry entry, Suspicion suspicion, long nowNanos) {
+        died = true;
+        diedNanos = nowNanos;
+        transition(entry, MemberState.DEAD, nowNanos);
         spreadUnlessStorm(entry);
-    }
-
-    /// Restarts a suspicion's timeout, without an accuser.
-    private Suspicion startTimeout(MemberEntry entry, long nowNanos) {
-        long deadline = nowNanos + Suspicion.timeoutNanos(roster.present(), 0);
-        Suspicion suspicion = new Suspicion(deadline);
-        Suspicion earlier = entry.suspicion;
-        suspicion.index = earlier == null ? suspects.size() : earlier.index;
-        if (earlier == null) {
-            suspects.add(entry);
-        }
-        entry.suspicion = suspicion;
-        expireAt(deadline, entry, suspicion);
-        return suspicion;
-    }
-
-    /// Schedules the expiry of a suspicion. Deadlines are rounded up to steps of
-    /// [GossipLayout#EXPIRY_INTERVAL] with one timer per step, because many suspicions expire in
-    /// quick succession when half of a cluster is cut off.
-    private void expireAt(long deadlineNanos, MemberEntry entry, Suspicion suspicion) {
-        suspicion.deadlineNanos = deadlineNanos;
-        long step = Math.ceilDiv(deadlineNanos, GossipLayout.EXPIRY_INTERVAL);
-        List<MemberEntry> due = expiring.get(step);
-        if (due == null) {
-            due = new ArrayList<>();
-            expiring.put(step, due);
-            timers.at(step * GossipLayout.EXPIRY_INTERVAL, (now, late) -> expire(step, now, late));
-        }
-        due.add(entry);
-    }
-
-    private void expire(long step, long nowNanos, long lateNanos) {
-        List<MemberEntry> due = expiring.remove(step);
-        if (due == null) {
-            return;
-        }
-        for (MemberEntry entry : due) {
-            Suspicion suspicion = entry.suspicion;
-            if (suspicion == null || suspicion.deadlineNanos - nowNanos > 0) {
-                continue; // refuted, or suspected again
-            }
-            if (lateNanos > GossipLayout.STALL_THRESHOLD) { // we stalled, and missed any refutation
-                long again = nowNanos + Suspicion.timeoutNanos(roster.present(), 0);
-                expireAt(again, entry, suspicion);
-            } else {
-                died = true;
-                diedNanos = nowNanos;
-                transition(entry, MemberState.DEAD, nowNanos);
-                spreadUnlessStorm(entry);
-                if (suspicion.forgotten) {
-                    markForgotten(entry, nowNanos);
-                }
-            }
-        }
-    }
-
-    private void clearSuspicion(MemberEntry entry) {
-        Suspicion suspicion = entry.suspicion;
-        if (suspicion == null) {
-            return;
-        }
-        entry.suspicion = null;
-        MemberEntry last = suspects.removeLast();
-        if (last != entry && last.suspicion != null) {
-            suspects.set(suspicion.index, last);
-            last.suspicion.index = suspicion.index;
+        if (suspicion.forgotten) {
+            markForgotten(entry, nowNanos);
         }
     }
 
@@ -512,7 +403,7 @@ final class MemberTable {
             watcher.appeared(entry);
         }
         if (state == MemberState.SUSPECT) {
-            Suspicion suspicion = startTimeout(entry, nowNanos);
+            Suspicion suspicion = suspects.startTimeout(entry, nowNanos);
             if (node.incarnation() > 0) {
                 suspicion.accuse(by);
             }
@@ -553,7 +444,7 @@ final class MemberTable {
                     expired || entry.state == node.state(); // forgotten again, after a restart
             if (!entry.state.isListed() && !stays) { // it has come back
                 transition(entry, MemberState.SUSPECT, nowNanos);
-                startTimeout(entry, nowNanos);
+                suspects.startTimeout(entry, nowNanos);
             }
             apply(entry, entry.record.sequence(), node.state(), node.incarnation(), by, nowNanos);
             if (entry.state == MemberState.DEAD) { // it was running when it signed the record
@@ -575,7 +466,7 @@ final class MemberTable {
         roster.setState(entry, next);
         entry.sinceNanos = nowNanos;
         if (next != MemberState.SUSPECT) {
-            clearSuspicion(entry);
+            suspects.remove(entry);
         }
         outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
         if (next == MemberState.ALIVE && last != MemberState.SUSPECT) {
@@ -605,48 +496,8 @@ final class MemberTable {
     void evict(NodeId id) {
         MemberEntry entry = roster.get(id);
         if (entry != null) {
-            clearSuspicion(entry);
+            suspects.remove(entry);
             drop(entry);
-        }
-    }
-
-    private void learnOwn(NodeRecord record) {
-        if (!record.equals(self.record)
-                && record.replaces(self.record)
-                && verifier.isGenuine(record)) {
-            outbox.on(
-                    new GossipEvent.OwnRecordOutrun(
-                            record.sequence(), record.content().instance()));
-        }
-    }
-
-    private void applyToSelf(long sequence, MemberState state, int claimed, long nowNanos) {
-        boolean refuted =
-                state == MemberState.ALIVE
-                        ? claimed <= self.incarnation
-                        : claimed < self.incarnation;
-        if (isLeaving() || refuted || sequence != self.record.sequence()) {
-            return;
-        }
-        if (state == MemberState.SUSPECT) {
-            degradeHealth();
-        }
-        // ALIVE with a later incarnation dates from before this node restarted.
-        raiseAbove(state == MemberState.ALIVE ? claimed - 1 : claimed, nowNanos);
-    }
-
-    private void raiseAbove(int claimed, long nowNanos) {
-        self.incarnation = Math.min(GossipLayout.MAX_INCARNATION, claimed + 1);
-        tree.changed(self.id);
-        spread(self);
-        boolean recently =
-                republished && nowNanos - republishedNanos < GossipLayout.REPUBLISH_INTERVAL;
-        if (self.incarnation > GossipLayout.HIGH_INCARNATION && !recently) {
-            republished = true;
-            republishedNanos = nowNanos;
-            outbox.on(
-                    new GossipEvent.OwnRecordOutrun(
-                            self.record.sequence(), self.record.content().instance()));
         }
     }
 
@@ -659,7 +510,7 @@ final class MemberTable {
     /// cluster is cut off, only the first suspicion of each node is worth spreading, because every
     /// member then times the suspect out on its own.
     private void spreadUnlessStorm(MemberEntry entry) {
-        if (Math.max(suspects.size(), rumours.size()) <= GossipLayout.STORM) {
+        if (Math.max(suspects.all().size(), rumours.size()) <= GossipLayout.STORM) {
             spread(entry);
         }
     }

@@ -6,13 +6,13 @@ package warren.cluster.gossip;
 /// interval, so a hostile member cannot cause much traffic with them. Confined to the gossip loop.
 final class RollCalls {
     private final GossipContext context;
-    private final MemberTable table;
+    private final OwnState own;
     private boolean called;
     private long calledNanos;
 
-    RollCalls(GossipContext context, MemberTable table) {
+    RollCalls(GossipContext context, OwnState own) {
         this.context = context;
-        this.table = table;
+        this.own = own;
     }
 
     /// @return whether a call was begun; false if the last one was too recent
@@ -29,7 +29,7 @@ final class RollCalls {
         called = true;
         calledNanos = nowNanos;
         context.rumours().spreadCall(GossipUpdate.rollCall(call));
-        table.raiseIncarnation(nowNanos);
+        own.raiseIncarnation(nowNanos);
         return true;
     }
 }

@@ -108,6 +108,11 @@ final class Roster {
         return 1 + present.size();
     }
 
+    /// The other nodes that may be alive; the caller must not change the list.
+    List<MemberEntry> presentPeers() {
+        return present;
+    }
+
     int count(MemberState state) {
         return counts[state.code()];
     }

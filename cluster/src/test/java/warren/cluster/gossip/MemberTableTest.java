@@ -31,8 +31,10 @@ final class MemberTableTest {
                     new GossipSeal(self, List.of(Nodes.secret(1))),
                     new Silent(),
                     new Random(1));
+    private final RecordJudge verifier = new RecordJudge(Nodes.CLUSTER);
     private final MemberTable table =
-            new MemberTable(context, new RecordJudge(Nodes.CLUSTER), new AdmitAll());
+            new MemberTable(
+                    context, new OwnState(context, verifier, () -> {}), verifier, new AdmitAll());
     private final List<NodeRecord> others = new ArrayList<>();
 
     MemberTableTest() {

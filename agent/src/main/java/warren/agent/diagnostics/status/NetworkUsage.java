@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import warren.agent.map.NetworkMap;
+import warren.cluster.address.Coverage;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -23,8 +23,7 @@ import warren.net.IpPrefix;
 record NetworkUsage(long claimed, long claimedByDead) {
     static final NetworkUsage NONE = new NetworkUsage(0, 0);
 
-    /// The usage of each network in which a node owns addresses, the common network first. Takes
-    /// time in proportion to the number of claims.
+    /// The usage of each network in which a node owns addresses, the common network first.
     static SortedMap<ContainerNetwork, NetworkUsage> of(NetworkMap map) {
         Set<IpPrefix> owned = new HashSet<>(map.blocks(map.own()));
         Set<IpPrefix> ofDead = new HashSet<>();
@@ -38,22 +37,13 @@ record NetworkUsage(long claimed, long claimedByDead) {
         OverlayNetwork overlay = map.cluster().network();
         SortedMap<ContainerNetwork, NetworkUsage> usage =
                 new TreeMap<>(Comparator.comparingInt(ContainerNetwork::number));
-        for (IpPrefix prefix : owned) {
-            if (!isInsideAnother(prefix, owned, overlay)) {
-                usage.merge(
-                        overlay.around(prefix.address()),
-                        new NetworkUsage(
-                                prefix.size(), ofDead.contains(prefix) ? prefix.size() : 0),
-                        NetworkUsage::plus);
-            }
+        for (IpPrefix prefix : Coverage.outermost(owned)) {
+            usage.merge(
+                    overlay.around(prefix.address()),
+                    new NetworkUsage(prefix.size(), ofDead.contains(prefix) ? prefix.size() : 0),
+                    NetworkUsage::plus);
         }
         return usage;
-    }
-
-    private static boolean isInsideAnother(
-            IpPrefix prefix, Set<IpPrefix> owned, OverlayNetwork overlay) {
-        return IntStream.range(overlay.blockLength(), prefix.length())
-                .anyMatch(length -> owned.contains(new IpPrefix(prefix.address(), length)));
     }
 
     private NetworkUsage plus(NetworkUsage other) {
