@@ -120,7 +120,9 @@ public final class GossipLoop implements KeyPublisher {
     /// once, by the thread that created this object.
     public void start() throws IOException {
         secrets.restore(files.secrets());
-        absences.restore(node.others());
+        Absences saved = absences.read();
+        gossip.restore(node.others(), saved.durationsOf(node.others()), host.nanoTime());
+        gossip.restoreDroppedMembers(saved.dropped());
         view = new MembersView(records.own(), gossip.members());
         pending.restore();
         networks.restore();
